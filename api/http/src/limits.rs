@@ -59,7 +59,8 @@ pub const ANSWER_BYTES: usize = 16 * 1024;
 /// See [`ANSWER_BYTES`].
 pub const ANSWER_WINDOW: Duration = Duration::from_secs(10);
 /// How long a request may take from its head to the last byte of its answer: far more than the store's deadline and
-/// the largest answer over a slow line. An HTTP/2 peer that opens no window meets it.
+/// the largest answer over a slow line. An HTTP/2 peer that opens no window meets it. A file that is sent in pieces
+/// has this time for each of them.
 pub const ANSWER_TIMEOUT: Duration = Duration::from_secs(60);
 /// How often a connection is looked at for that.
 pub(crate) const PATROL: Duration = Duration::from_secs(2);
@@ -132,7 +133,11 @@ pub const TABLE: &[(&str, &str, &str)] = &[
     ("Time for a connection's first request", "30 s", "the time of handshake and head together"),
     ("The same when the node stops, for new connections", "250 ms", "the request may be on its way"),
     ("Least rate at which waiting answers are taken", "16 KiB in 10 s", "a slow reader holds memory meanwhile"),
-    ("Time from a request's head to its answer's last byte", "60 s", "far more than any answer needs"),
+    (
+        "Time from a request's head to its answer's last byte",
+        "60 s",
+        "far more than any answer needs; a long file has it for each piece",
+    ),
     ("Bytes of answers in the kernel, a connection", "128 KiB", "what a peer does not read is held there"),
     ("Bytes of answers of an HTTP/2 stream", "64 KiB", "the same, for each stream"),
     ("Silence on a connection", "90 s", "longer than any request takes"),

@@ -114,7 +114,7 @@ impl Door {
 struct Asked {
     ever: bool,
     next: u64,
-    /// Requests under way, in the order of their coming.
+    /// Requests under way, and since when each has been waiting for its answer, or for the next piece of it.
     under_way: BTreeMap<u64, Instant>,
 }
 
@@ -185,10 +185,10 @@ impl Place {
         !self.asked.lock().ever && self.came.elapsed() >= long
     }
 
-    /// Whether one of its requests has been under way that long.
+    /// Whether one of its requests has been under way that long, without [going on](RequestUnderWay::goes_on).
     #[must_use]
     pub fn answered_for(&self, long: Duration) -> bool {
-        self.asked.lock().under_way.values().next().is_some_and(|since| since.elapsed() >= long)
+        self.asked.lock().under_way.values().any(|since| since.elapsed() >= long)
     }
 }
 
@@ -204,6 +204,13 @@ pub struct RequestUnderWay {
     id: u64,
     number: u64,
     asked: Arc<Mutex<Asked>>,
+}
+
+impl RequestUnderWay {
+    /// A further piece of a long answer is sent: its time begins anew.
+    pub fn goes_on(&self) {
+        self.asked.lock().under_way.insert(self.number, Instant::now());
+    }
 }
 
 impl Drop for RequestUnderWay {
@@ -311,7 +318,15 @@ mod tests {
         assert!(place.silent_for(Duration::ZERO) && !place.answered_for(Duration::ZERO));
         let request = place.request();
         assert!(!place.silent_for(Duration::ZERO) && place.answered_for(Duration::ZERO));
-        drop(request);
+        let (long, later) = (Duration::from_secs(60), place.request());
+        for since in place.asked.lock().under_way.values_mut() {
+            *since -= long;
+        }
+        request.goes_on();
+        assert!(place.answered_for(long), "an answer that goes on excuses no other");
+        later.goes_on();
+        assert!(!place.answered_for(long));
+        drop((request, later));
         assert!(!place.answered_for(Duration::ZERO));
     }
 

@@ -12,11 +12,13 @@ use hyper::body::{Body as HttpBody, Frame, SizeHint};
 pub(super) struct Held<T> {
     body: Body,
     kept: Arc<T>,
+    /// Called with each piece that the connection takes. It asks for the next one only when it has room for it.
+    goes_on: fn(&T),
 }
 
 impl<T> Held<T> {
-    pub(super) fn new(body: Body, kept: T) -> Self {
-        Self { body, kept: Arc::new(kept) }
+    pub(super) fn new(body: Body, kept: T, goes_on: fn(&T)) -> Self {
+        Self { body, kept: Arc::new(kept), goes_on }
     }
 }
 
@@ -43,6 +45,9 @@ impl<T: Send + Sync + 'static> HttpBody for Held<T> {
     ) -> Poll<Option<Result<Frame<Bytes>, axum::Error>>> {
         let polled = Pin::new(&mut self.body).poll_frame(context);
         let kept = &self.kept;
+        if matches!(polled, Poll::Ready(Some(Ok(_)))) {
+            (self.goes_on)(kept);
+        }
         polled.map_ok(|frame| frame.map_data(|bytes| Bytes::from_owner(HeldBytes { bytes, _kept: Arc::clone(kept) })))
     }
 
@@ -57,6 +62,10 @@ impl<T: Send + Sync + 'static> HttpBody for Held<T> {
 
 #[cfg(test)]
 mod tests {
+    use std::io;
+    use std::sync::atomic::{AtomicUsize, Ordering};
+
+    use futures::stream;
     use http_body_util::BodyExt as _;
 
     use super::*;
@@ -64,7 +73,7 @@ mod tests {
     #[tokio::test]
     async fn what_is_kept_lives_as_long_as_the_last_byte() {
         let kept = Arc::new(());
-        let mut held = Held::new(Body::from("answer"), Arc::clone(&kept));
+        let mut held = Held::new(Body::from("answer"), Arc::clone(&kept), |_| {});
         assert_eq!(held.size_hint().exact(), Some(6));
         let bytes = held.frame().await.unwrap().unwrap().into_data().unwrap();
         drop(held);
@@ -73,5 +82,16 @@ mod tests {
         assert_eq!((&part[..], Arc::strong_count(&kept)), (&b"sw"[..], 2));
         drop(part);
         assert_eq!(Arc::strong_count(&kept), 1);
+    }
+
+    #[tokio::test]
+    async fn a_long_answer_goes_on_with_each_piece_that_is_taken() {
+        let pieces = stream::iter(["one", "two"].map(Ok::<_, io::Error>));
+        let count = |taken: &AtomicUsize| _ = taken.fetch_add(1, Ordering::Relaxed);
+        let mut held = Held::new(Body::from_stream(pieces), AtomicUsize::new(0), count);
+        for taken in [1, 2, 2] {
+            held.frame().await;
+            assert_eq!(held.kept.load(Ordering::Relaxed), taken);
+        }
     }
 }

@@ -189,7 +189,7 @@ async fn answer(
     }
     let mut response = router.oneshot(request.map(Body::new)).await?;
     let admitted = response.extensions_mut().remove::<Arc<Admitted>>();
-    Ok(response.map(|body| Body::new(Held::new(body, (under_way, admitted)))))
+    Ok(response.map(|body| Body::new(Held::new(body, (under_way, admitted), |(request, _)| request.goes_on()))))
 }
 
 impl Accepted {
