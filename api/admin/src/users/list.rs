@@ -22,7 +22,7 @@ pub(crate) struct UserPage {
     /// What to ask for next, as `after`; absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
     next: Option<String>,
-    /// How many there are on all pages; absent where they would have to be counted.
+    /// How many there are on all pages; absent where a search finds more than a thousand.
     #[serde(skip_serializing_if = "Option::is_none")]
     total: Option<usize>,
 }

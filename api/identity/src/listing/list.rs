@@ -140,26 +140,38 @@ impl List {
     /// same is asked again. Two questions need different names if their answers can differ.
     #[must_use]
     pub fn select(&self, name: &[u8], question: &Question<'_>) -> Selection {
+        self.select_few(name, question, usize::MAX).unwrap_or_default()
+    }
+
+    /// The same, but it looks no further once it has found more than `most`, and then gives `None`.
+    #[must_use]
+    pub fn select_few(&self, name: &[u8], question: &Question<'_>, most: usize) -> Option<Selection> {
         let (known, clues) = (self.remembered.get(name), self.rows.choose(&question.clues));
-        let (mut looked_at, mut pieces) = (0, self.rows.candidates(&clues));
-        for (at, (piece, found)) in self.rows.pieces().zip(&mut pieces).enumerate() {
-            if let Some(known) = known.as_ref().and_then(|known| known.of(at, piece)) {
+        let mut pieces = self.rows.candidates(&clues);
+        let (mut looked_at, mut count, mut done) = (0, 0, 0);
+        for (piece, found) in self.rows.pieces().zip(&mut pieces) {
+            if let Some(known) = known.as_ref().and_then(|known| known.of(done, piece)) {
                 *found = known;
-                continue;
-            }
-            looked_at += found.len();
-            piece.narrow(found, &clues);
-            for at in found.iter() {
-                if !piece.row(at).is_some_and(question.holds) {
-                    found.set(at, false);
+            } else {
+                looked_at += found.len();
+                piece.narrow(found, &clues);
+                for at in found.iter() {
+                    if !piece.row(at).is_some_and(question.holds) {
+                        found.set(at, false);
+                    }
                 }
             }
+            (count, done) = (count + found.len(), done + 1);
+            if count > most {
+                break;
+            }
         }
+        pieces.truncate(done);
         if looked_at >= WORTH_REMEMBERING {
-            let versions = self.rows.pieces().map(|piece| piece.version).collect();
+            let versions = self.rows.pieces().take(done).map(|piece| piece.version).collect();
             self.remembered.put(name, Answer { versions, found: pieces.clone() });
         }
-        Selection { pieces }
+        (count <= most).then_some(Selection { pieces })
     }
 
     /// Finds the first `count` rows at these places of an order, or (`backward`) the last, the last one first, without

@@ -14,6 +14,10 @@ use super::list::{List, Question};
 use super::slots::Selection;
 use crate::user::Authority;
 
+/// People whom a page's search counts. It stops at the next one, so that a letter that is in every name costs no more among a
+/// million people than among a thousand.
+pub const COUNTED: usize = 1_000;
+
 /// What is asked for. By default everybody, by user name, and no rows.
 #[derive(Clone, Debug)]
 pub struct Query {
@@ -70,7 +74,7 @@ pub struct Found {
     pub ids: Vec<Id>,
     /// Where the next page begins, as [`Place::parse`] reads it; `None`: this is the last.
     pub next: Option<String>,
-    /// How many there are on all pages; `None`: they would have to be counted.
+    /// How many there are on all pages; `None`: more than [`COUNTED`].
     pub total: Option<usize>,
 }
 
@@ -109,15 +113,14 @@ impl Query {
     /// The page behind the place where the last one ended.
     #[must_use]
     pub fn page(&self, people: &List) -> Found {
-        let total = self.total(people);
+        let few = self.few(people);
+        let total = few.as_ref().map(Selection::len).or_else(|| self.total(people));
         let Some(order) = people.ordered(self.by) else { return Found { total, ..Found::default() } };
-        let only = self.among.as_ref().map(|ids| people.those(ids));
-        let order = match &only {
-            Some(only) => order.only(only),
-            None => order,
-        };
         let holds = |fields: Fields<'_>| self.holds(fields);
-        let question = self.words.iter().fold(Question::new(&holds), |all, word| all.with_text(word.as_bytes()));
+        let (order, question) = match &few {
+            Some(few) => (order.only(few), Question::new(&|_| true)),
+            None => (order, self.question(&holds)),
+        };
         let mut ids = people.first(&question, &order, self.places(&order), (self.count + 1, self.is_reverse));
         let is_last = ids.len() <= self.count;
         ids.truncate(self.count);
@@ -140,18 +143,22 @@ impl Query {
         }
     }
 
+    /// Whether each person's row tells if they are wanted, and no order does.
+    fn is_search(&self) -> bool {
+        !self.words.is_empty() || self.authority.is_some() || self.among.is_some() || self.ends.is_some()
+    }
+
     /// How many there are, where no search has to look at each.
     fn total(&self, people: &List) -> Option<usize> {
-        let is_looked_for = !self.words.is_empty() || self.authority.is_some();
         match self.active {
-            _ if is_looked_for || self.among.is_some() || self.ends.is_some() => None,
+            _ if self.is_search() => None,
             None => Some(people.len()),
             Some(false) => people.suspended(),
             Some(true) => Some(people.len() - people.suspended()?),
         }
     }
 
-    /// How many there are on all pages.
+    /// How many there are on all pages, however many that is.
     #[must_use]
     pub fn number(&self, people: &List) -> usize {
         self.total(people).unwrap_or_else(|| self.everybody(people).len())
@@ -160,33 +167,54 @@ impl Query {
     /// All of them, on whatever page.
     #[must_use]
     pub fn everybody(&self, people: &List) -> Selection {
-        let holds = |fields: Fields<'_>| self.holds(fields);
-        let few: Option<BTreeSet<Id>> = match (&self.among, &self.ends) {
-            (Some(among), _) => Some(among.clone()),
-            // Those whose accounts end soon follow each other in this order.
-            (None, Some(_)) => {
-                let by_end = Self { by: Field::Ends, after: None, ..self.clone() };
-                people.ordered(Field::Ends).map(|order| order.ids(by_end.places(&order)).into_iter().collect())
-            }
-            (None, None) => None,
-        };
-        if let Some(few) = few {
-            return people.those(&few.into_iter().filter(|id| people.get(id).is_some_and(holds)).collect());
-        }
-        if self.words.is_empty() && self.active.is_none() && self.authority.is_none() {
+        if !self.is_search() && self.active.is_none() {
             return people.all();
         }
-        let question = self.words.iter().fold(Question::new(&holds), |all, word| all.with_text(word.as_bytes()));
-        let Self { certificates, active, authority, .. } = self;
-        let name = format!("listed {certificates} {active:?} {authority:?} {}", self.words.join("\0"));
-        people.select(name.as_bytes(), &question)
+        self.select(people, usize::MAX).unwrap_or_default()
+    }
+
+    /// All of them, if they are few. The page is then cut out of these, and nobody goes through the order of everybody.
+    fn few(&self, people: &List) -> Option<Selection> {
+        self.total(people)
+            .is_none_or(|total| total <= COUNTED && total < people.len())
+            .then(|| self.select(people, COUNTED))?
+    }
+
+    /// All of them. `None`: they are more than `most`, and not named by `among`.
+    fn select(&self, people: &List, most: usize) -> Option<Selection> {
+        let holds = |fields: Fields<'_>| self.holds(fields);
+        if let Some(ids) = self.among.clone().or_else(|| self.neighbours(people, most)) {
+            return Some(people.those(ids.iter().filter(|id| people.get(id).is_some_and(holds))));
+        }
+        let Self { certificates, active, authority, ends, .. } = self;
+        let name = format!("listed {certificates} {active:?} {authority:?} {ends:?} {}", self.words.join("\0"));
+        people.select_few(name.as_bytes(), &self.question(&holds), most)
+    }
+
+    /// Those whose accounts end within the time, or else the suspended ones, if they are asked for and no more than `most`: they
+    /// follow each other in an order.
+    fn neighbours(&self, people: &List, most: usize) -> Option<BTreeSet<Id>> {
+        let (order, places) = if self.ends.is_some() {
+            let order = people.ordered(Field::Ends)?;
+            let places = Self { by: Field::Ends, after: None, ..self.clone() }.places(&order);
+            (order, places)
+        } else if self.active == Some(false) {
+            (people.ordered(Field::Active)?, 0..people.suspended()?)
+        } else {
+            return None;
+        };
+        (places.len() <= most).then(|| order.ids(places).into_iter().collect())
+    }
+
+    fn question<'a>(&self, holds: &'a dyn Fn(Fields<'_>) -> bool) -> Question<'a> {
+        self.words.iter().fold(Question::new(holds), |all, word| all.with_text(word.as_bytes()))
     }
 }
 
 impl List {
-    fn those(&self, ids: &BTreeSet<Id>) -> Selection {
+    fn those<'a>(&self, ids: impl Iterator<Item = &'a Id>) -> Selection {
         let mut found = Selection::default();
-        for slot in ids.iter().filter_map(|id| self.slot(id)) {
+        for slot in ids.filter_map(|id| self.slot(id)) {
             found.set(slot, true);
         }
         found

@@ -8,6 +8,7 @@ use raft_store_core::{Revision, Stored};
 
 use super::fields::Written;
 use super::follow::PEOPLE;
+use super::people::{COUNTED, Place, Query};
 use super::*;
 use crate::ids::UserId;
 use crate::testing::vo;
@@ -30,7 +31,7 @@ fn user(number: u16, name: u16) -> User {
     let name = usize::from(name);
     User {
         user_name: format!("user{}-{number}", name % 40),
-        status: Status::Active.stored(),
+        status: if name.is_multiple_of(11) { Status::Suspended } else { Status::Active }.stored(),
         name: Some(Name { given: GIVEN[name % 6].into(), family: FAMILY[name % 7].into(), ..Name::default() }),
         emails: (0..name % 3).map(|at| Email { value: format!("{at}{name}@x.example"), ..Email::default() }).collect(),
         labels: SITES[..name % 3].iter().map(|site| label("x.example", &format!("site{}", site.len()), site)).collect(),
@@ -121,6 +122,28 @@ fn check(lists: &OfRealm, people: &People, start: usize) -> Result<(), TestCaseE
     Ok(())
 }
 
+/// The first two pages of the console's list, whether it finds few people or more than are counted.
+fn check_pages(lists: &OfRealm, people: &People) -> Result<(), TestCaseError> {
+    for (text, active) in
+        TEXTS.into_iter().zip([None, Some(true), Some(false)].into_iter().cycle()).chain([("", Some(false))])
+    {
+        let is_found = |_: &Id, user: &User| {
+            let is_active = user.status == Status::Active.stored();
+            active.is_none_or(|active| active == is_active) && text.split(' ').all(|word| is_named(user, word))
+        };
+        let expected = page(people, is_found, |user| key(SearchOrder::UserName, user), false, 0..14);
+        let query = Query { words: Query::words(text), active, count: 7, ..Query::default() };
+        let first = query.page(&lists.users);
+        let after = first.next.as_ref().and_then(|next| Place::parse(query.by, false, next));
+        let second = after.map(|after| Query { after: Some(after), ..query.clone() }.page(&lists.users).ids);
+        prop_assert_eq!([first.ids, second.unwrap_or_default()].concat(), expected.ids, "{:?}", query);
+        let counted = Some(expected.total).filter(|total| text.is_empty() || *total <= COUNTED);
+        prop_assert_eq!(first.total, counted, "{:?}", query);
+        prop_assert_eq!(query.number(&lists.users), expected.total, "{:?}", query);
+    }
+    Ok(())
+}
+
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(3))]
     #[test]
@@ -148,6 +171,7 @@ proptest! {
             }
             lists.users.change(&changes, PEOPLE);
             check(&lists, &people, start)?;
+            check_pages(&lists, &people)?;
         }
     }
 }
