@@ -39,6 +39,8 @@ mount --bind "$share" "$root/srv"
 
 # The hosts can't reach Debian's servers, so only what is named is installed.
 echo 'APT::Install-Recommends "false";' >"$root/etc/apt/apt.conf.d/99-test"
+# Nor do they need the lists of what is there, which apt would read for seconds each time it starts.
+mount -t tmpfs tmpfs "$root/var/lib/apt/lists"
 
 # Packages are installed sooner without flushes and without an index of manual pages.
 echo force-unsafe-io >"$root/etc/dpkg/dpkg.cfg.d/test"

@@ -44,7 +44,7 @@ fn head(host: &str, post: bool) -> Vec<u8> {
 
 fn floods(host: &str) -> Vec<(&'static str, Vec<u8>)> {
     let (get, post) = (head(host, false), head(host, true));
-    let many = |each: &dyn Fn(u32) -> Vec<u8>| (0..FLOOD).flat_map(each).collect::<Vec<u8>>();
+    let many = |each: &dyn Fn(u32) -> Vec<u8>| (0..FLOOD).map(each).collect::<Vec<_>>().concat();
     let first = frame(HEADERS, END_HEADERS, 1, &post);
     // 16 KiB of headers are allowed: this is a list of 1 MiB, from one entry of the dynamic table.
     let mut huge = get.clone();
@@ -77,10 +77,11 @@ async fn floods_of_frames_end_their_connection_and_leave_no_memory_behind() -> R
     let (to, authority) = (world.target().https_address, world.cluster.authority.pem());
     let mut open = Vec::new();
     let mut before = 0.0;
+    let floods = floods(&format!("{HOST}:{}", to.port()));
     for round in 0..=ROUNDS {
-        for (name, frames) in floods(&format!("{HOST}:{}", to.port())) {
+        for (name, frames) in &floods {
             let mut raw = Raw::connect(to, authority, b"h2").await?;
-            raw.send(&[PREFACE, &frame(SETTINGS, 0, 0, &[]), &frames].concat()).await?;
+            raw.send(&[PREFACE, &frame(SETTINGS, 0, 0, &[]), frames].concat()).await?;
             if !raw.closes().await {
                 open.push(name);
             }

@@ -32,7 +32,7 @@ fn watch_command_lines(stop: Arc<AtomicBool>, beginning: &'static str) -> std::t
                     seen.push(line);
                 }
             }
-            std::thread::sleep(std::time::Duration::from_millis(5));
+            std::thread::sleep(std::time::Duration::from_millis(woad_tests::sized(25, 5)));
         }
         seen
     })

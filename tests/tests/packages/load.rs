@@ -1,11 +1,12 @@
 //! Clients that ask again, once, at another node.
 
 use std::sync::{Arc, Mutex};
+use std::time::Duration;
 
 use anyhow::{Result, ensure};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
-use woad_tests::{Admin, Client, Endpoint, Realm};
+use woad_tests::{Admin, Client, Endpoint, Realm, sized};
 
 /// What they did.
 #[derive(Debug, Default)]
@@ -54,6 +55,8 @@ impl Load {
                     if stop.is_cancelled() {
                         return;
                     }
+                    // Without a pause they take the whole machine, also from the installations that they wait for.
+                    tokio::time::sleep(sized(Duration::from_millis(200), Duration::ZERO)).await;
                     let id = format!("load-{task}-{number}");
                     let writes = number % 2 == 0;
                     let mut faults = Vec::new();

@@ -39,5 +39,5 @@ pub(crate) fn newer(package: &Path, to: &Path) -> Result<()> {
     std::fs::write(&control, lines.collect::<Vec<_>>().join("\n") + "\n")?;
     std::fs::remove_file(folder.path().join("DEBIAN/md5sums")).ok();
     std::fs::write(folder.path().join("usr/share/doc/woad/woad.toml"), "# Another example.\n")?;
-    run(Command::new("dpkg-deb").args(["--root-owner-group", "-Zgzip", "-z1", "-b"]).arg(folder.path()).arg(to))
+    run(Command::new("dpkg-deb").args(["--root-owner-group", "-Znone", "-b"]).arg(folder.path()).arg(to))
 }
