@@ -16,6 +16,7 @@
 
 mod answer;
 mod browser;
+pub mod controls;
 mod cut_off;
 pub mod markup;
 mod realm;

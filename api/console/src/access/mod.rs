@@ -16,8 +16,6 @@ mod why;
 mod words;
 
 #[cfg(test)]
-mod controls_test;
-#[cfg(test)]
 mod tests;
 
 use woad_http::{Route, Services};

@@ -8,10 +8,10 @@ use woad_identity::token::{Preview, preview};
 use woad_identity::user::{self, Authority, Provenance};
 use woad_identity::{Caller, ClientId, GroupId, UserId, realm};
 
-use super::controls_test::unclear;
 use super::sentence::about;
 use super::words::plain;
 use crate::testing::{Answer, BEN, Browser, MIRA, Page, World, vo};
+use woad_test_realm::controls::unclear;
 
 const ATLAS: GroupId = GroupId([0xa7; 16]);
 const SCOPES: &str = "openid storage.read:/ storage.modify:/";

@@ -2,7 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use super::words::plain;
+/// A text without its markup.
+fn plain(html: &str) -> String {
+    let mut parts = html.split('<');
+    let first = parts.next().unwrap_or_default().to_owned();
+    parts.fold(first, |text, part| text + part.split_once('>').map_or("", |(_, after)| after))
+}
 
 /// The value of an attribute in the start of an element.
 fn attribute<'a>(start: &'a str, name: &str) -> Option<&'a str> {
@@ -31,7 +36,7 @@ fn name(html: &str, start: &str, content: &str) -> String {
 }
 
 /// Names of links, buttons and fields that are empty, or that stand for different things.
-pub(super) fn unclear(html: &str) -> Vec<String> {
+pub fn unclear(html: &str) -> Vec<String> {
     let mut all: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let mut add = |name: String, does: String| {
         let known = all.entry(name).or_default();
