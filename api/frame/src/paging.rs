@@ -10,8 +10,10 @@ use crate::text::Lang;
 
 /// Rows of a page, unless somebody wants another number of them.
 const USUAL: usize = 50;
-/// How many rows people can have on a page.
-const CHOICES: [usize; 4] = [10, USUAL, 100, 200];
+/// Rows of a page on which each has a box to tick. A form has room for few more parameters ([`woad_http::limits::MAX_PARAMETERS`]).
+pub const MOST_BOXES: usize = 50;
+/// How many rows people can have on a page. More would make pages of over 100 KiB.
+const CHOICES: [usize; 3] = [10, USUAL, 100];
 
 /// See the module's documentation.
 #[derive(Clone, Debug)]
@@ -22,6 +24,8 @@ pub struct Paging {
     pub before: Option<String>,
     /// Where the next ones are.
     pub next: Option<String>,
+    /// The same list with each number of rows that people can choose; `None`: this is the one in view.
+    pub sizes: Vec<(usize, Option<String>)>,
     /// Where the whole list is as a file.
     pub csv: Option<String>,
 }
@@ -55,6 +59,7 @@ impl Paging {
             words: if all { String::new() } else { lang.format("paging-places", &args) },
             before: (places.start > 0).then(|| at(places.start.saturating_sub(rows(call)))),
             next: (places.end < total).then(|| at(places.end)),
+            sizes: Vec::new(),
             csv: None,
         }
     }
@@ -64,7 +69,15 @@ impl Paging {
     pub fn after(call: &PageCall, next: Option<&str>) -> Self {
         let at = |after: &str| address::with(call, &[("after", after)]);
         let first = call.query.has("after").then(|| address::with(call, &[]));
-        Self { words: String::new(), before: first, next: next.map(at), csv: None }
+        Self { words: String::new(), before: first, next: next.map(at), sizes: Vec::new(), csv: None }
+    }
+
+    /// The same, with a choice of how many [`rows`] a page has, if this one shows so many that it would make a difference.
+    #[must_use]
+    pub fn with_sizes(self, call: &PageCall, shown: usize) -> Self {
+        let is_long = self.before.is_some() || self.next.is_some() || CHOICES.iter().any(|size| shown > *size);
+        let other = |size: usize| (size != rows(call)).then(|| address::with(call, &[("rows", &size.to_string())]));
+        Self { sizes: CHOICES.into_iter().filter(|_| is_long).map(|size| (size, other(size))).collect(), ..self }
     }
 
     /// The same, with a link to the whole list as a file: the same address, with `as=csv`.
@@ -76,6 +89,10 @@ impl Paging {
     /// Whether there is anything to show.
     #[must_use]
     pub const fn is_empty(&self) -> bool {
-        self.words.is_empty() && self.before.is_none() && self.next.is_none() && self.csv.is_none()
+        self.words.is_empty()
+            && self.before.is_none()
+            && self.next.is_none()
+            && self.sizes.is_empty()
+            && self.csv.is_none()
     }
 }

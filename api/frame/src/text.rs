@@ -138,6 +138,15 @@ impl Lang {
         self.format(key, &args)
     }
 
+    /// A message about a number of things: `$count` chooses its form, and `$number` is the same as it is written.
+    #[must_use]
+    pub fn counted(self, key: &str, count: usize) -> String {
+        let mut args = FluentArgs::new();
+        args.set("count", count);
+        args.set("number", self.number(count));
+        self.format(key, &args)
+    }
+
     /// A number as it is written: "2,140".
     #[must_use]
     pub fn number(self, number: usize) -> String {

@@ -125,6 +125,29 @@ async fn a_manager_extends_memberships_that_end_soon() {
 }
 
 #[tokio::test]
+async fn every_box_of_a_page_about_ends_can_be_ticked_and_the_others_follow() {
+    let world = world();
+    let span = Some(group::Span { ends_ms: woad_test_realm::NOW_MS + 86_400_000, ..group::Span::ALWAYS });
+    let by = woad_identity::user::Provenance::Administrator;
+    for number in 100..170 {
+        let id = UserId([number; 16]);
+        woad_test_realm::TestRealm::person(&world, id, &format!("guest{number}"), "Guest", None);
+        world.decided(|tx| group::add_member(tx, &vo(), id, ATLAS, span, by, &Caller::system()));
+    }
+    let (bob, page) = (world.signed_in("bob").await, format!("{PAGE}/{ATLAS}"));
+    let shown = bob.get(&page).await;
+    assert!(shown.says("70 memberships") && shown.says("There are more."), "{}", shown.text);
+    assert_eq!(woad_test_realm::controls::unclear(&shown.text), [""; 0], "all have one name");
+    let boxes = (100..170).map(|number| format!("person-{}", UserId([number; 16]))).filter(|name| shown.says(name));
+    let (boxes, csrf): (Vec<String>, _) = (boxes.collect(), shown.field("csrf"));
+    let mut fields = vec![("csrf", csrf.as_str()), ("ends", "2030-01-01")];
+    fields.extend(boxes.iter().map(|name| (name.as_str(), "true")));
+    assert_eq!(bob.post(&page, &fields).await.status, 303);
+    let after = bob.get(&page).await;
+    assert!(after.says("20 memberships") && !after.says("There are more."), "{}", after.text);
+}
+
+#[tokio::test]
 async fn a_request_is_taken_back() {
     let world = world();
     let alice = world.signed_in("alice").await;

@@ -30,6 +30,7 @@ paging-places = { $first }–{ $last } von { $total }
 paging-pages = Seiten dieser Liste
 paging-before = Zurück
 paging-next = Weiter
+paging-rows = { $count } Zeilen
 paging-csv = Als CSV herunterladen
 
 # Between groups of three digits.

@@ -84,7 +84,7 @@ settings-mail-preview-of = So sieht es aus
 settings-mail-reset = Zurück zum üblichen Text
 settings-mail-saved = Diese E-Mail hat ab jetzt Ihren Text.
 settings-mail-is-usual = Diese E-Mail hat wieder ihren üblichen Text.
-settings-mail-languages = Sprache
+settings-mail-languages = Sprache dieser Mail
 
 settings-leaving = Ausscheiden
 settings-leaving-none = Konten bleiben, bis jemand sie beendet.

@@ -103,7 +103,7 @@ group-page-not-outranked = { $name }: Diese Gruppe verleiht Rechte, daher entsch
 
 group-page-add-title = Wer soll in { $group } sein?
 group-page-add-above = Sie kommen auch in { $group }, wenn sie dort noch nicht sind.
-group-page-add-who = Personen
+group-page-add-who = Neue Mitglieder
 group-page-add-hint = Benutzernamen, E-Mail-Adressen oder Teile von Namen, eine Person pro Zeile. Sie können eine Liste einfügen.
 group-page-add-submit = Hinzufügen
 group-page-add-nobody = Schreiben Sie, wer hinzukommen soll.

@@ -30,6 +30,7 @@ paging-places = { $first }–{ $last } of { $total }
 paging-pages = Pages of this list
 paging-before = Back
 paging-next = Next
+paging-rows = { $count } rows
 paging-csv = Download as CSV
 
 # Between groups of three digits.

@@ -84,7 +84,7 @@ settings-mail-preview-of = This is how it looks
 settings-mail-reset = Back to the usual text
 settings-mail-saved = From now on, this mail has your text.
 settings-mail-is-usual = This mail has its usual text again.
-settings-mail-languages = Language
+settings-mail-languages = Language of this mail
 
 settings-leaving = Leaving
 settings-leaving-none = Accounts stay until somebody ends them.

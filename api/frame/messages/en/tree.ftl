@@ -103,7 +103,7 @@ group-page-not-outranked = { $name }: this group gives rights, so only an admini
 
 group-page-add-title = Who should be in { $group }?
 group-page-add-above = They come into { $group } as well, if they are not in it yet.
-group-page-add-who = People
+group-page-add-who = People to add
 group-page-add-hint = User names, e-mail addresses or parts of names, one a line. You can paste a list.
 group-page-add-submit = Add
 group-page-add-nobody = Say who should be added.

@@ -30,6 +30,7 @@ paging-places = { $first }–{ $last } sur { $total }
 paging-pages = Pages de cette liste
 paging-before = Précédent
 paging-next = Suivant
+paging-rows = { $count } lignes
 paging-csv = Télécharger en CSV
 
 # Between groups of three digits.

@@ -84,7 +84,7 @@ settings-mail-preview-of = Voici le résultat
 settings-mail-reset = Revenir au texte habituel
 settings-mail-saved = Ce message utilise désormais votre texte.
 settings-mail-is-usual = Ce message a retrouvé son texte habituel.
-settings-mail-languages = Langue
+settings-mail-languages = Langue de ce message
 
 settings-leaving = Départ
 settings-leaving-none = Les comptes restent jusqu’à ce que quelqu’un y mette fin.

@@ -103,7 +103,7 @@ group-page-not-outranked = { $name } : ce groupe donne des droits ; seul un 
 
 group-page-add-title = Qui ajouter à { $group } ?
 group-page-add-above = Ces personnes entrent aussi dans { $group }, si elles n’y sont pas encore.
-group-page-add-who = Personnes
+group-page-add-who = Personnes à ajouter
 group-page-add-hint = Noms d’utilisateur, adresses e-mail ou parties de noms, un par ligne. Vous pouvez coller une liste.
 group-page-add-submit = Ajouter
 group-page-add-nobody = Indiquez qui ajouter.

@@ -30,6 +30,7 @@ paging-places = { $first }–{ $last } di { $total }
 paging-pages = Pagine di questo elenco
 paging-before = Indietro
 paging-next = Avanti
+paging-rows = { $count } righe
 paging-csv = Scarica in formato CSV
 
 # Between groups of three digits.

@@ -84,7 +84,7 @@ settings-mail-preview-of = Ecco come appare
 settings-mail-reset = Torna al testo abituale
 settings-mail-saved = Da ora questa e-mail ha il Suo testo.
 settings-mail-is-usual = Questa e-mail ha di nuovo il testo abituale.
-settings-mail-languages = Lingua
+settings-mail-languages = Lingua di questo messaggio
 
 settings-leaving = Uscita
 settings-leaving-none = Gli account restano finché qualcuno non li chiude.

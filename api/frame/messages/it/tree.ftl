@@ -103,7 +103,7 @@ group-page-not-outranked = { $name }: questo gruppo dà dei diritti, perciò sol
 
 group-page-add-title = Chi aggiungere a { $group }?
 group-page-add-above = Entrano anche in { $group }, se non ne fanno ancora parte.
-group-page-add-who = Persone
+group-page-add-who = Persone da aggiungere
 group-page-add-hint = Nomi utente, indirizzi e-mail o parti di nomi, uno per riga. Può incollare un elenco.
 group-page-add-submit = Aggiungi
 group-page-add-nobody = Indichi chi aggiungere.

@@ -23,8 +23,8 @@ use crate::requests::tabs;
 use crate::shell::Shell;
 use crate::visit::Visit;
 
-/// Members of one page.
-const LISTED: usize = 100;
+/// Members of one page, those first whose membership ends first: whoever is extended makes room for the next one.
+const LISTED: usize = woad_frame::paging::MOST_BOXES;
 /// How the names of the boxes begin; the person's id follows.
 const PERSON: &str = "person-";
 const ENDS: &str = "ends";
@@ -43,6 +43,8 @@ struct EndsTemplate {
     faults: Faults,
     count: String,
     lines: Vec<EndLine>,
+    /// Whether there are more than the page shows.
+    more: bool,
     ends: Input,
 }
 
@@ -101,6 +103,7 @@ fn template(visitor: &Visitor, view: &View<'_>, group: GroupId) -> Result<Option
         faults: Faults::none(),
         count: lang.with("group-ends-count", "count", found.count),
         lines: lines.collect(),
+        more: found.count > LISTED,
         ends: Input {
             value: form.get(ENDS).unwrap_or_default().to_owned(),
             hint: lang.text("group-requests-ends-hint"),

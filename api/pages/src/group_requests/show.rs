@@ -27,7 +27,7 @@ use crate::visit::Visit;
 use crate::{moment, page};
 
 /// Requests of one page: so many can be decided on at once.
-pub(super) const LISTED: usize = 50;
+pub(super) const LISTED: usize = woad_frame::paging::MOST_BOXES;
 /// How the names of the boxes begin; the request's id follows.
 pub(super) const REQUEST: &str = "request-";
 pub(super) const REASON: &str = "reason";
