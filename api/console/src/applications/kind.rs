@@ -25,6 +25,11 @@ impl Kind {
     pub(super) fn of(client: &Client) -> Result<Self, Abort> {
         Ok(if !FOR_PEOPLE.iter().any(|grant| client.may_use(*grant)) {
             Self::Service
+        } else if client.may_use(GrantType::DeviceCode)
+            && client.redirect_uris.iter().all(|uri| !uri.starts_with("https://"))
+        {
+            // As oidc-agent, which has a secret on each computer.
+            Self::Program
         } else if client.auth_method()? != AuthMethod::None {
             Self::Website
         } else if client.redirect_uris.iter().any(|uri| uri.starts_with("https://")) {

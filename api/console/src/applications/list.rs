@@ -43,6 +43,8 @@ struct ListTemplate {
 struct Line {
     href: String,
     name: String,
+    /// Tells applications of one name apart.
+    id: String,
     suspended: bool,
     /// Whether nobody is asked.
     approved: bool,
@@ -59,6 +61,7 @@ impl Line {
         Ok(Self {
             href: href(&client.key.1, ""),
             name: client_words::name(client).to_owned(),
+            id: client.key.1.to_string(),
             suspended: !row.active,
             approved: row.approved_for_everybody,
             kind: Kind::of(row)?.words(lang),
@@ -108,7 +111,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let more = shown.len() > paging::rows(call);
     shown.truncate(paging::rows(call));
     let next = shown.last().filter(|_| more).map(|last| written(&last.place));
-    let paging = Paging::after(call, next.as_deref());
+    let paging = Paging::after(call, next.as_deref()).with_sizes(call, shown.len());
     let filter =
         |(one, name, key): (Only, &str, &str)| (address::with(call, &[("only", name)]), lang.text(key), one == only);
     let template = ListTemplate {

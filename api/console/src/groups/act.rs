@@ -24,7 +24,6 @@ use woad_identity::{Decided, UserId};
 use super::before::{Before, Memberships, bring_back, memberships};
 use super::members::LISTED;
 use super::one::{self, Said};
-use super::tree::numbered;
 use super::{About, lines};
 
 /// How the names of the boxes begin; the person's id follows.
@@ -237,8 +236,8 @@ async fn question(visitor: &Visitor, about: &About, people: &[UserId]) -> Result
     let mut fields = vec![(ACT.to_owned(), "remove".to_owned())];
     fields.extend(people.iter().map(|person| (format!("{PERSON}{person}"), "true".to_owned())));
     Ok(Some(Question {
-        title: numbered(lang, "group-page-remove-title", people.len()),
-        words: vec![plain(&numbered(lang, "group-page-remove-below", below))],
+        title: lang.counted("group-page-remove-title", people.len()),
+        words: vec![plain(&lang.counted("group-page-remove-below", below))],
         submit: lang.with("group-page-remove", "group", about.row.name.as_str()),
         action: same_list(&visitor.visit.call),
         fields,
@@ -265,7 +264,7 @@ async fn back(visitor: &Visitor, about: &About) -> Result<Response, PageError> {
     let lang = visitor.lang();
     let outcome = match refused {
         0 => Outcome::good(lang.text("group-page-back")),
-        some => Outcome::bad(numbered(lang, "group-page-not-back", some)),
+        some => Outcome::bad(lang.counted("group-page-not-back", some)),
     };
     visitor.tell(&about.href(), outcome).await
 }

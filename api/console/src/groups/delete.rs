@@ -20,7 +20,6 @@ use woad_identity::group::delete_with_members;
 use woad_identity::policy::Selector;
 
 use super::members::SMALL;
-use super::tree::numbered;
 use super::{About, href};
 
 /// Groups below that are deleted with one.
@@ -60,16 +59,16 @@ impl Goes {
     /// A sentence for each thing that there is.
     fn words(&self, lang: Lang) -> Vec<Safe<String>> {
         let members = if self.members > SMALL {
-            numbered(lang, "group-page-delete-many", SMALL)
+            lang.counted("group-page-delete-many", SMALL)
         } else {
-            numbered(lang, "group-page-delete-members", self.members)
+            lang.counted("group-page-delete-members", self.members)
         };
         let more = [
             ("group-page-delete-below", self.below.len()),
             ("group-page-delete-policies", self.policies),
             ("group-page-delete-roles", self.roles),
         ];
-        let more = more.into_iter().filter(|(_, count)| *count > 0).map(|(key, count)| numbered(lang, key, count));
+        let more = more.into_iter().filter(|(_, count)| *count > 0).map(|(key, count)| lang.counted(key, count));
         [members].into_iter().chain(more).map(|words| plain(&words)).collect()
     }
 
@@ -85,7 +84,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let about = About::open(&visitor, Right::ManageGroup).await?;
     let (lang, goes) = (visitor.lang(), Goes::with(&visitor, &about).await?);
     if goes.below.len() > BELOW {
-        return visitor.tell(&about.href(), Outcome::bad(numbered(lang, "group-page-delete-first", BELOW))).await;
+        return visitor.tell(&about.href(), Outcome::bad(lang.counted("group-page-delete-first", BELOW))).await;
     }
     let sure = goes.sure();
     if visitor.only_shows() || !visitor.is_sure(&sure) {

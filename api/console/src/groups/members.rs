@@ -12,7 +12,7 @@ use futures::{StreamExt as _, stream};
 use raft_store_core::{Abort, Read as _, Stored, View};
 use woad_frame::error::PageError;
 use woad_frame::visitor::Visitor;
-use woad_frame::{csv, last_day};
+use woad_frame::{csv, last_day, paging};
 use woad_identity::access::{Right, Seen};
 use woad_identity::group::Memberships;
 use woad_identity::listing::people::{Place, Query};
@@ -22,7 +22,7 @@ use woad_identity::{GroupId, UserId};
 use super::About;
 
 /// Members of one page: so many can be chosen at once.
-pub(super) const LISTED: usize = 50;
+pub(super) const LISTED: usize = paging::MOST_BOXES;
 /// Members of a group that is read whole.
 pub(super) const SMALL: usize = 1_000;
 /// Members of a larger one, or people, that one page looks at.
@@ -80,9 +80,9 @@ impl Wanted<'_> {
         let mut known: BTreeMap<Id, Stored<Memberships>> =
             all.into_iter().filter(|one| self.has(one)).map(|one| (one.key.1.0, one)).collect();
         let query = Query { among: Some(known.keys().copied().collect()), count: LISTED, ..self.query() };
-        let (found, total) = (query.page(&lists.users), Some(query.number(&lists.users)));
+        let found = query.page(&lists.users);
         let rows = found.ids.iter().filter_map(|id| known.remove(id)).collect();
-        Ok(Found { rows, next: found.next, total, everybody, some_end })
+        Ok(Found { rows, next: found.next, total: found.total, everybody, some_end })
     }
 
     /// People by user name.

@@ -24,7 +24,7 @@ use super::act::{ENDS, PERSON, same_list};
 use super::labels::written;
 use super::managers::{Manager, managers};
 use super::members::{self, Found, SMALL, Wanted};
-use super::tree::{level_href, numbered};
+use super::tree::level_href;
 use super::{About, Above, above, href};
 
 /// Groups below that the page names.
@@ -165,11 +165,11 @@ async fn listed(visitor: &Visitor, about: &About, wanted: Wanted<'_>) -> Result<
 /// How many members there are, or fit what was looked for.
 fn count(lang: Lang, found: &Found, is_narrowed: bool) -> String {
     match (found.total, is_narrowed) {
-        (Some(total), true) => numbered(lang, "group-page-found", total),
-        (Some(total), false) => numbered(lang, "group-page-members", total),
+        (Some(total), true) => lang.counted("group-page-found", total),
+        (Some(total), false) => lang.counted("group-page-members", total),
         (None, true) if found.next.is_some() => lang.text("group-page-found-more"),
-        (None, true) => numbered(lang, "group-page-found", found.rows.len()),
-        (None, false) => numbered(lang, "group-page-many", SMALL),
+        (None, true) => lang.counted("group-page-found", found.rows.len()),
+        (None, false) => lang.counted("group-page-many", SMALL),
     }
 }
 
@@ -180,7 +180,7 @@ fn waits(visitor: &Visitor, view: &View<'_>, about: &About) -> Result<Option<(St
         count += usize::from(request.row.group()? == about.id);
     }
     let list = || address::of("/requests/groups", &[("search", &about.full_name)]);
-    Ok((count > 0).then(|| (list(), numbered(visitor.lang(), "group-page-waiting", count))))
+    Ok((count > 0).then(|| (list(), visitor.lang().counted("group-page-waiting", count))))
 }
 
 /// The page.
@@ -237,7 +237,7 @@ pub(super) async fn draw(visitor: &Visitor, about: &About, said: Said) -> Result
         .typed_in(visitor.form()),
         managers,
         all_below: (all_below > below.len())
-            .then(|| (level_href(about.id), numbered(lang, "group-page-all-below", all_below))),
+            .then(|| (level_href(about.id), lang.counted("group-page-all-below", all_below))),
         below,
         labels: about.row.labels.iter().map(written).collect(),
         refusal: said.refusal,

@@ -5,7 +5,6 @@ use std::ops::Range;
 use askama::Template;
 use axum::body::Body;
 use axum::response::Response;
-use fluent_bundle::FluentArgs;
 use http::StatusCode;
 use raft_store_core::{Abort, View};
 use woad_frame::error::PageError;
@@ -104,17 +103,9 @@ fn line(lang: Lang, seen: Seen<'_, View<'_>>, lists: &OfRealm, id: Id, is_flat: 
     Ok(Some(Line {
         href: href(GroupId(id)),
         name: full_name.unwrap_or(group.row.name),
-        below: (below > 0).then(|| (level_href(GroupId(id)), numbered(lang, "tree-below", below))),
+        below: (below > 0).then(|| (level_href(GroupId(id)), lang.counted("tree-below", below))),
         notes: one_line(&group.row.description, NOTES),
     }))
-}
-
-/// A message about a number of things.
-pub(super) fn numbered(lang: Lang, key: &str, count: usize) -> String {
-    let mut args = FluentArgs::new();
-    args.set("count", count);
-    args.set("number", lang.number(count));
-    lang.format(key, &args)
 }
 
 /// `GET /groups`. `below`: the group whose level is open.
@@ -151,7 +142,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let (shell, above, may_add) = frame.await?;
     let is_search = !wanted.text.is_empty();
     let can_search = is_search || total >= MANY || lines.iter().any(|line| line.below.is_some());
-    let paging = Paging::new(lang, call, total);
+    let paging = Paging::new(lang, call, total).with_sizes(call, lines.len());
     let template = TreeTemplate {
         shell,
         title: match title {
@@ -161,7 +152,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         above,
         add: may_add.then(|| address::of("/groups/new", &[("below", visitor.asked("below"))])),
         search: can_search.then(|| wanted.text.to_owned()),
-        count: numbered(lang, if is_search { "tree-found" } else { "tree-count" }, total),
+        count: lang.counted(if is_search { "tree-found" } else { "tree-count" }, total),
         lines,
         paging: if total == 0 { paging } else { paging.with_csv(call) },
     };

@@ -48,16 +48,27 @@ pub(super) struct Named {
     words: String,
     /// Empty: it has none.
     href: String,
+    /// What screen readers add, to tell it from others of this name.
+    unseen: String,
 }
 
 impl Named {
     fn plain(words: impl Into<String>) -> Self {
-        Self { words: words.into(), href: String::new() }
+        Self::link(words, String::new())
+    }
+
+    fn link(words: impl Into<String>, href: String) -> Self {
+        Self { words: words.into(), href, unseen: String::new() }
     }
 
     fn html(&self) -> String {
         let words = isolated(&self.words);
-        if self.href.is_empty() { words } else { format!("<a href=\"{}\">{words}</a>", escaped(&self.href)) }
+        if self.href.is_empty() {
+            return words;
+        }
+        let unseen = Some(&self.unseen).filter(|unseen| !unseen.is_empty());
+        let unseen = unseen.map(|unseen| format!("<span class=\"unseen\"> {}</span>", escaped(unseen)));
+        format!("<a href=\"{}\">{words}{}</a>", escaped(&self.href), unseen.unwrap_or_default())
     }
 }
 
@@ -149,21 +160,20 @@ impl Words<'_, '_> {
 
     pub(super) fn person(&self, id: &str) -> Result<Named, Abort> {
         let found = UserId::parse(id).ok().map(|id| self.seen.user(id)).transpose()?.flatten();
-        Ok(found
-            .map_or_else(|| Named::plain(id), |user| Named { words: called(&user.row), href: format!("/people/{id}") }))
+        let Some(user) = found else { return Ok(Named::plain(id)) };
+        let link = Named::link(called(&user.row), format!("/people/{id}"));
+        Ok(Named { unseen: user.row.user_name, ..link })
     }
 
     fn group(&self, id: &str) -> Result<Named, Abort> {
         let found = GroupId::parse(id).ok().map(|id| self.seen.full_name(id)).transpose()?.flatten();
-        Ok(found.map_or_else(|| Named::plain(id), |name| Named { words: name, href: format!("/groups/{id}") }))
+        Ok(found.map_or_else(|| Named::plain(id), |name| Named::link(name, format!("/groups/{id}"))))
     }
 
     fn client(&self, id: &str) -> Result<Named, Abort> {
         let found = ClientId::parse(id).ok().map(|id| self.seen.client(&id)).transpose()?.flatten();
-        Ok(found.map_or_else(
-            || Named::plain(id),
-            |client| Named { words: client_words::name(&client).to_owned(), href: href(&client.key.1, "") },
-        ))
+        let Some(client) = found else { return Ok(Named::plain(id)) };
+        Ok(Named { unseen: id.to_owned(), ..Named::link(client_words::name(&client), href(&client.key.1, "")) })
     }
 
     /// A role, as events write it: `auditor`, `manager:` with a group's id, or one of INDIGO IAM's two names.

@@ -48,7 +48,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
         let (heading, words) = match (needs.len(), found.all.is_empty()) {
             (0, true) => (lang.text("home-nothing"), lang.text("home-nothing-words")),
             (0, false) => (lang.text("home-where"), String::new()),
-            (count, _) => (lang.with("home-needs", "count", count), String::new()),
+            (count, _) => (lang.with("overview-title", "count", count), String::new()),
         };
         let paging = Paging::after(call, found.next.as_ref().map(ClientId::as_str));
         Ok(HomeTemplate { shell, heading, words, needs, links: found.all, paging })

@@ -10,12 +10,11 @@ use woad_frame::visitor::Visitor;
 use woad_identity::access::{Right, Seen};
 use woad_identity::last_use::{self, Moment};
 use woad_identity::listing::OfRealm;
-use woad_identity::listing::people::Query;
 use woad_identity::realm::Admission;
 use woad_identity::{UserId, outbox, rules};
 
-/// How far ahead an account's end counts as soon, in ms: as in the list of people that the button opens.
-const SOON_MS: u64 = 30 * 86_400_000;
+use crate::people::filter;
+
 /// Accounts of which it is looked up who still uses them.
 const LOOKED_UP: usize = 500;
 /// Whoever signed in within this time uses their account.
@@ -92,8 +91,7 @@ pub(super) fn affairs(view: &View<'_>, visitor: &Visitor) -> Result<Vec<Need>, A
 
 /// Accounts that end soon.
 pub(super) fn ending(lang: Lang, now: u64, seen: Seen<'_, View<'_>>, lists: &OfRealm) -> Result<Option<Need>, Abort> {
-    let query = Query { ends: Some(now..now.saturating_add(SOON_MS)), ..Query::default() };
-    let found = query.everybody(&lists.users);
+    let found = filter::ending(now).everybody(&lists.users);
     let count = found.len();
     if count == 0 {
         return Ok(None);

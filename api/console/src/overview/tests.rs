@@ -57,7 +57,7 @@ async fn each_role_sees_what_it_can_act_on() {
     for (role, person) in [(Role::PeopleAdministrator, MIRA), (Role::ClientAdministrator, CLEO)] {
         world.decided(|tx| role::give(tx, &vo(), role, person, &Caller::system()));
     }
-    let (request, account) = ("One member wants to join a group", "One account ends within 30 days");
+    let (request, account) = ("One member wants to join a group", "One account ends within two weeks");
     let run = "Many accounts or applications are about to end at once";
     for (name, title, seen) in [
         ("ada", "Three things need you", &[request, run, account][..]),
@@ -71,6 +71,7 @@ async fn each_role_sees_what_it_can_act_on() {
         }
     }
     assert!(world.browser("ada").get("/overview").await.says("Waiting for 3 days."));
+    assert!(world.browser("ada").get("/people?only=ending").await.says("1 person"), "the list to which it leads");
     assert_eq!(world.browser("ben").get("/overview").await.status, 403, "who looks after nothing");
 }
 

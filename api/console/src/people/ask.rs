@@ -2,7 +2,6 @@
 
 use askama::filters::Safe;
 use axum::response::Response;
-use fluent_bundle::FluentArgs;
 use woad_frame::error::PageError;
 use woad_frame::faults::Faults;
 use woad_frame::html::{fill, isolated, plain};
@@ -46,10 +45,7 @@ pub(super) fn about(lang: Lang, (one, several): (&str, &str), names: &[String], 
     if let ([name], 1) = (names, count) {
         return lang.with(one, "name", name.as_str());
     }
-    let mut args = FluentArgs::new();
-    args.set("count", count);
-    args.set("number", lang.number(count));
-    lang.format(several, &args)
+    lang.counted(several, count)
 }
 
 const fn title(kind: Kind) -> (&'static str, &'static str) {
@@ -78,7 +74,7 @@ fn who(lang: Lang, asked: &Asked) -> Option<Safe<String>> {
     let Found { ids, names } = &asked.found;
     match &asked.whom {
         _ if ids.len() == 1 => None,
-        Whom::All(filter) => Some(plain(&lang.with("people-ask-all", "people", filter.count(lang, ids.len())))),
+        Whom::All(filter) => Some(plain(&lang.with("people-ask-all", "people", filter.count(lang, Some(ids.len()))))),
         Whom::These(_) if ids.len() > NAMED => None,
         Whom::These(_) => {
             let names: Vec<String> = names.iter().map(|name| isolated(name)).collect();

@@ -2,14 +2,13 @@
 
 use std::collections::BTreeSet;
 
-use fluent_bundle::FluentArgs;
 use raft_store_core::{Abort, View};
 use woad_enrolment::lifecycle;
 use woad_frame::address;
 use woad_frame::text::Lang;
 use woad_http::Form;
 use woad_identity::access::Seen;
-use woad_identity::listing::people::Query;
+use woad_identity::listing::people::{COUNTED, Query};
 use woad_identity::listing::{Field, Id, OfRealm};
 use woad_identity::role::{Holder, Role};
 use woad_identity::text::trimmed;
@@ -80,33 +79,39 @@ impl Filter {
             Only::All => {}
             Only::Suspended => query.active = Some(false),
             Only::WithRole => query.among = Some(with_role(seen, lists)?),
-            Only::Ending => {
-                let soon = u64::try_from(lifecycle::NOTICE.as_millis()).unwrap_or(u64::MAX);
-                query.ends = Some(now_ms..now_ms.saturating_add(soon));
-                query.active = Some(true);
-                query.by = Field::Ends;
-            }
+            Only::Ending => query = Query { words: query.words, certificates: true, ..ending(now_ms) },
         }
         Ok(query)
     }
 
-    /// "12 people, suspended, with “vogt”".
-    pub(super) fn count(&self, lang: Lang, number: usize) -> String {
-        let mut args = FluentArgs::new();
-        args.set("count", number);
-        args.set("number", lang.number(number));
+    /// "12 people, suspended, with “vogt”". `None`: more than are counted.
+    pub(super) fn count(&self, lang: Lang, number: Option<usize>) -> String {
         let only = match self.only {
             Only::All => None,
             Only::Suspended => Some("people-count-suspended"),
             Only::WithRole => Some("people-count-role"),
             Only::Ending => Some("people-count-ending"),
         };
-        let mut parts = vec![lang.format("people-count", &args)];
+        let mut parts = vec![counted(lang, number)];
         parts.extend(only.map(|key| lang.text(key)));
         if !self.search.is_empty() {
             parts.push(lang.with("people-count-search", "search", self.search.as_str()));
         }
         parts.join(", ")
+    }
+}
+
+/// Those whose accounts end so soon that they have been told, the next one first.
+pub(crate) fn ending(now_ms: u64) -> Query {
+    let soon = u64::try_from(lifecycle::NOTICE.as_millis()).unwrap_or(u64::MAX);
+    Query { ends: Some(now_ms..now_ms.saturating_add(soon)), active: Some(true), by: Field::Ends, ..Query::default() }
+}
+
+/// "12 people". `None`: more than are counted.
+pub(crate) fn counted(lang: Lang, number: Option<usize>) -> String {
+    match number {
+        Some(number) => lang.counted("people-count", number),
+        None => lang.with("people-count-many", "number", lang.number(COUNTED)),
     }
 }
 

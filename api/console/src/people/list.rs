@@ -25,9 +25,6 @@ use super::act::Kind;
 use super::filter::{Filter, Only};
 use super::{ask, file, roles};
 
-/// Rows with boxes: a form has room for no more of them.
-const MOST_BOXES: usize = 50;
-
 /// How a list can be sorted: the name in addresses, the field, whether it is turned round, and what it is called.
 const ORDERS: [(&str, Field, bool, &str); 3] = [
     // Everybody has one.
@@ -153,7 +150,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let acts = acts(lang, &rights);
     let chooses = call.query.has("choose") && !acts.is_empty();
-    let rows = if chooses { paging::rows(call).min(MOST_BOXES) } else { paging::rows(call) };
+    let rows = if chooses { paging::rows(call).min(paging::MOST_BOXES) } else { paging::rows(call) };
     let found = visitor.lists(Right::FindPeople, |seen, lists| {
         let query = ordered(filter.query(seen, lists, now_ms)?, &call.query);
         let query = Query { certificates: rights.reads, count: rows, ..query };
@@ -168,10 +165,11 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
             };
             shown.push(Row::of(lang, &person, (filter.only, now_ms), roles));
         }
-        Ok::<_, Abort>((shown, page.next, query.number(&lists.users)))
+        Ok::<_, Abort>((shown, page.next, page.total))
     });
     let (shown, next, number) = found.await?;
     let paging = Paging::after(call, next.as_deref());
+    let paging = if chooses { paging } else { paging.with_sizes(call, shown.len()) };
     let sort = call.query.get("sort").unwrap_or_default();
     let tab = |(name, .., key): (&str, Field, bool, &str)| {
         (address::with(call, &[("sort", name)]), lang.text(key), name == sort)
@@ -180,7 +178,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let boxes = chooses.then(|| Boxes {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         fields: filter.fields().map(|(name, value)| (name.to_owned(), value.to_owned())).into(),
-        all: (rights.reads && number > shown.len())
+        all: (rights.reads && number.is_none_or(|number| number > shown.len()))
             .then(|| lang.with("people-all", "people", filter.count(lang, number))),
         acts: acts.clone(),
         end: address::with(call, &[("choose", "")]),

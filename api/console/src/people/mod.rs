@@ -3,7 +3,7 @@
 mod act;
 mod ask;
 mod file;
-mod filter;
+pub(crate) mod filter;
 mod list;
 mod new;
 mod person;

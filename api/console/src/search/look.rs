@@ -13,6 +13,7 @@ use woad_identity::{GroupId, UserId};
 use crate::applications::find::{Only, find};
 use crate::applications::href;
 use crate::groups::reach::Reach;
+use crate::people::filter::counted;
 
 /// Links of each kind that one page shows.
 const SHOWN: usize = 10;
@@ -28,14 +29,16 @@ pub(super) struct Link {
 /// The messages about a kind.
 pub(super) struct Words {
     pub(super) heading: &'static str,
-    pub(super) count: &'static str,
     pub(super) all: &'static str,
 }
 
 /// What was found of a kind.
 pub(super) struct Found {
     pub(super) words: Words,
-    pub(super) total: usize,
+    /// "12 people".
+    pub(super) count: String,
+    /// Whether there are more than are shown.
+    pub(super) has_more: bool,
     /// The first ones.
     pub(super) links: Vec<Link>,
     /// Where all of them are.
@@ -69,8 +72,8 @@ async fn people(visitor: &Visitor, search: &str) -> Result<Found, PageError> {
     let words = Query::words(search);
     let query = Query { words, certificates, by: Field::FamilyName, count: SHOWN, ..Query::default() };
     let found = visitor.lists(Right::FindPeople, |seen, lists| {
-        let mut links = Vec::new();
-        for id in query.page(&lists.users).ids {
+        let (page, mut links) = (query.page(&lists.users), Vec::new());
+        for id in page.ids {
             let Some(person) = seen.user(UserId(id))? else { continue };
             let email = person.row.primary_email().map(|email| email.value.clone());
             links.push(Link {
@@ -79,11 +82,12 @@ async fn people(visitor: &Visitor, search: &str) -> Result<Found, PageError> {
                 words: email.unwrap_or_else(|| person.row.user_name.clone()),
             });
         }
-        Ok::<_, Abort>((query.number(&lists.users), links))
+        Ok::<_, Abort>((page.total, links))
     });
     let (total, links) = found.await?;
-    let words = Words { heading: "menu-people", count: "search-people", all: "search-all-people" };
-    Ok(Found { words, total, links, all: address::of("/people", &[("search", search)]) })
+    let words = Words { heading: "menu-people", all: "search-all-people" };
+    let (count, has_more) = (counted(visitor.lang(), total), total.is_none_or(|total| total > SHOWN));
+    Ok(Found { words, count, has_more, links, all: address::of("/people", &[("search", search)]) })
 }
 
 async fn groups(visitor: &Visitor, reach: &Reach, search: &str) -> Result<Found, PageError> {
@@ -96,21 +100,23 @@ async fn groups(visitor: &Visitor, reach: &Reach, search: &str) -> Result<Found,
         Ok::<_, Abort>((found.total, found.ids.iter().filter_map(link).collect()))
     });
     let (total, links) = found.await?;
-    let words = Words { heading: "menu-groups", count: "search-groups", all: "search-all-groups" };
-    Ok(Found { words, total, links, all: address::of("/groups", &[("search", search)]) })
+    let words = Words { heading: "menu-groups", all: "search-all-groups" };
+    let count = visitor.lang().counted("search-groups", total);
+    Ok(Found { words, count, has_more: total > SHOWN, links, all: address::of("/groups", &[("search", search)]) })
 }
 
 /// `None`: there are more applications than can be looked through; their own page says so.
 async fn applications(visitor: &Visitor, search: &str) -> Result<Option<Found>, PageError> {
     let found = find(visitor, search, Only::All, |client| Ok(client_words::name(client).to_owned())).await?;
-    let words = Words { heading: "menu-applications", count: "search-applications", all: "search-all-applications" };
+    let words = Words { heading: "menu-applications", all: "search-all-applications" };
     Ok(found.map(|found| Found {
         words,
-        total: found.len(),
+        count: visitor.lang().counted("search-applications", found.len()),
+        has_more: found.len() > SHOWN,
         links: found
             .into_iter()
             .take(SHOWN)
-            .map(|one| Link { href: href(&one.place.1, ""), name: one.shown, words: String::new() })
+            .map(|one| Link { href: href(&one.place.1, ""), name: one.shown, words: one.place.1.to_string() })
             .collect(),
         all: address::of("/applications", &[("search", search)]),
     }))

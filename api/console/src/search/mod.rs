@@ -7,7 +7,6 @@ mod tests;
 
 use askama::Template;
 use axum::response::Response;
-use fluent_bundle::FluentArgs;
 use http::StatusCode;
 use woad_frame::error::PageError;
 use woad_frame::menu::Place;
@@ -42,16 +41,8 @@ struct Kind {
     all: Option<(String, String)>,
 }
 
-/// How many of a kind there are, by `$count` and `$number`.
-fn counted(lang: Lang, key: &str, total: usize) -> String {
-    let mut args = FluentArgs::new();
-    args.set("count", total);
-    args.set("number", lang.number(total));
-    lang.format(key, &args)
-}
-
 fn kind(lang: Lang, found: Found) -> Kind {
-    let all = (found.total > found.links.len()).then(|| (found.all, lang.text(found.words.all)));
+    let all = (found.has_more).then(|| (found.all, lang.text(found.words.all)));
     Kind { heading: lang.text(found.words.heading), links: found.links, all }
 }
 
@@ -65,8 +56,8 @@ async fn show(services: Services, call: PageCall) -> Result<Response, PageError>
         entry.here = false;
     }
     let found = if search.is_empty() { Vec::new() } else { look::look(&visitor, search).await? };
-    let found: Vec<Found> = found.into_iter().filter(|found| found.total > 0).collect();
-    let counts: Vec<String> = found.iter().map(|found| counted(lang, found.words.count, found.total)).collect();
+    let found: Vec<Found> = found.into_iter().filter(|found| !found.links.is_empty()).collect();
+    let counts: Vec<String> = found.iter().map(|found| found.count.clone()).collect();
     let template = SearchTemplate {
         shell,
         search: search.to_owned(),

@@ -4,11 +4,6 @@ home-tab-words = Was Sie eingegeben haben, wartet im anderen Tab. Diesen können
 home-where = Wohin möchten Sie?
 home-nothing = Nichts wartet auf Sie
 home-nothing-words = Anwendungen, in denen Sie sich mit diesem Konto anmelden, erscheinen hier.
-home-needs =
-    { $count ->
-        [one] Etwas wartet auf Sie
-       *[other] { $count } Dinge warten auf Sie
-    }
 home-rules = Bitte unterschreiben Sie die Nutzungsregeln
 home-rules-words = Bis zum { $day } geht alles weiter wie bisher.
 home-rules-now = Dann geht alles weiter.

@@ -37,8 +37,8 @@ overview-claims-detail = Wenn Sie sie kennen, erlauben Sie es.
 overview-decide = Entscheiden
 overview-accounts =
     { $count ->
-        [one] Ein Konto endet in den nächsten 30 Tagen
-       *[other] { $count } Konten enden in den nächsten 30 Tagen
+        [one] Ein Konto endet in den nächsten zwei Wochen
+       *[other] { $count } Konten enden in den nächsten zwei Wochen
     }
 overview-accounts-used =
     { $count ->

@@ -15,6 +15,7 @@ people-count =
         [one] 1 Person
        *[other] { $number } Personen
     }
+people-count-many = Mehr als { $number } Personen
 people-count-suspended = gesperrt
 people-count-role = mit einer Rolle
 people-count-ending = deren Konto in den nächsten zwei Wochen endet
@@ -197,7 +198,7 @@ person-rules-former = eine frühere Fassung
 person-rules-unsigned = Nutzungsregeln nicht unterschrieben
 person-ask-again = Erneut unterschreiben lassen
 person-sign-for = Als unterschrieben vermerken
-person-delete = Löschen
+person-delete = Konto löschen
 person-erase = Alle Daten löschen
 person-more = Etwas hinzufügen
 person-more-hint = Rollen, Zertifikate, Schlüssel, andere Anmeldungen, Attribute, Etiketten

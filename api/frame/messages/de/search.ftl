@@ -2,11 +2,6 @@
 search-title = Jemanden oder etwas finden
 search-words = Name, Adresse oder Gruppe
 search-none = Nichts, was Sie sehen dürfen, hat diese Wörter im Namen.
-search-people =
-    { $count ->
-        [one] 1 Person
-       *[other] { $number } Personen
-    }
 search-groups =
     { $count ->
         [one] 1 Gruppe

@@ -4,11 +4,6 @@ home-tab-words = What you typed waits in the other tab. You can close this one.
 home-where = Where do you want to go?
 home-nothing = Nothing waits for you
 home-nothing-words = Applications in which you sign in with this account appear here.
-home-needs =
-    { $count ->
-        [one] One thing needs you
-       *[other] { $count } things need you
-    }
 home-rules = Please sign the rules of use
 home-rules-words = Until { $day } everything goes on as it is.
 home-rules-now = Then everything goes on.

@@ -37,8 +37,8 @@ overview-claims-detail = If you know them, let them.
 overview-decide = Decide
 overview-accounts =
     { $count ->
-        [one] One account ends within 30 days
-       *[other] { $count } accounts end within 30 days
+        [one] One account ends within two weeks
+       *[other] { $count } accounts end within two weeks
     }
 overview-accounts-used =
     { $count ->

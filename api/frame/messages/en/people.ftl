@@ -15,6 +15,7 @@ people-count =
         [one] 1 person
        *[other] { $number } people
     }
+people-count-many = More than { $number } people
 people-count-suspended = suspended
 people-count-role = with a role
 people-count-ending = whose accounts end within two weeks
@@ -197,8 +198,8 @@ person-rules-former = an earlier version
 person-rules-unsigned = Rules of use not signed
 person-ask-again = Ask to sign again
 person-sign-for = Note as signed
-person-delete = Delete
-person-erase = Erase
+person-delete = Delete the account
+person-erase = Erase all data
 person-more = Add something
 person-more-hint = Roles, certificates, keys, other logins, attributes, labels
 person-give-role = Give a role

@@ -2,11 +2,6 @@
 search-title = Find somebody or something
 search-words = Name, address or group
 search-none = Nothing that you may see has these words in its name.
-search-people =
-    { $count ->
-        [one] 1 person
-       *[other] { $number } people
-    }
 search-groups =
     { $count ->
         [one] 1 group

@@ -4,11 +4,6 @@ home-tab-words = Votre saisie vous attend dans l’autre onglet. Vous pouvez fer
 home-where = Où voulez-vous aller ?
 home-nothing = Vous n’avez rien à faire
 home-nothing-words = Les applications auxquelles vous vous connectez avec ce compte apparaîtront ici.
-home-needs =
-    { $count ->
-        [1] Une chose à faire
-       *[other] { $count } choses à faire
-    }
 home-rules = Merci de signer la charte d’utilisation
 home-rules-words = Jusqu’au { $day }, rien ne change.
 home-rules-now = Vous pourrez ensuite continuer.

@@ -37,8 +37,8 @@ overview-claims-detail = Si vous les connaissez, acceptez.
 overview-decide = Décider
 overview-accounts =
     { $count ->
-        [1] Un compte prend fin dans les 30 jours
-       *[other] { $count } comptes prennent fin dans les 30 jours
+        [1] Un compte prend fin dans les deux semaines
+       *[other] { $count } comptes prennent fin dans les deux semaines
     }
 overview-accounts-used =
     { $count ->

@@ -15,6 +15,7 @@ people-count =
         [one] { $number } personne
        *[other] { $number } personnes
     }
+people-count-many = Plus de { $number } personnes
 people-count-suspended = compte suspendu
 people-count-role = avec un rôle
 people-count-ending = fin du compte d’ici deux semaines
@@ -197,8 +198,8 @@ person-rules-former = une version antérieure
 person-rules-unsigned = Charte d’utilisation non signée
 person-ask-again = Faire signer de nouveau
 person-sign-for = Noter comme signée
-person-delete = Supprimer
-person-erase = Effacer
+person-delete = Supprimer le compte
+person-erase = Effacer toutes les données
 person-more = Ajouter
 person-more-hint = Rôles, certificats, clés, autres identités, attributs, étiquettes
 person-give-role = Donner un rôle

@@ -2,11 +2,6 @@
 search-title = Chercher
 search-words = Nom, adresse ou groupe
 search-none = Rien de ce que vous pouvez voir n’a ces mots dans son nom.
-search-people =
-    { $count ->
-        [one] { $number } personne
-       *[other] { $number } personnes
-    }
 search-groups =
     { $count ->
         [one] { $number } groupe

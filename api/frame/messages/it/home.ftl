@@ -4,11 +4,6 @@ home-tab-words = Ciò che ha scritto La attende nell’altra scheda. Può chiude
 home-where = Dove vuole andare?
 home-nothing = Non c’è nulla da fare
 home-nothing-words = Qui compariranno le applicazioni a cui accede con questo account.
-home-needs =
-    { $count ->
-        [one] Una cosa da fare
-       *[other] { $count } cose da fare
-    }
 home-rules = Firmi le regole d’uso
 home-rules-words = Fino al giorno { $day } non cambia nulla.
 home-rules-now = Poi potrà proseguire.

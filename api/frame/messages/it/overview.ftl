@@ -37,8 +37,8 @@ overview-claims-detail = Se li conosce, dia il consenso.
 overview-decide = Decidi
 overview-accounts =
     { $count ->
-        [one] Un account scade entro 30 giorni
-       *[other] { $count } account scadono entro 30 giorni
+        [one] Un account scade entro due settimane
+       *[other] { $count } account scadono entro due settimane
     }
 overview-accounts-used =
     { $count ->

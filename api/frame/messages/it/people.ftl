@@ -15,6 +15,7 @@ people-count =
         [one] 1 persona
        *[other] { $number } persone
     }
+people-count-many = Più di { $number } persone
 people-count-suspended = account sospeso
 people-count-role = con un ruolo
 people-count-ending = account in scadenza entro due settimane
@@ -197,8 +198,8 @@ person-rules-former = una versione precedente
 person-rules-unsigned = Regole d’uso non firmate
 person-ask-again = Chiedi di firmare di nuovo
 person-sign-for = Segna come firmate
-person-delete = Elimina
-person-erase = Cancella i dati
+person-delete = Elimina l’account
+person-erase = Cancella tutti i dati
 person-more = Aggiungi
 person-more-hint = Ruoli, certificati, chiavi, altre identità, attributi, etichette
 person-give-role = Assegna un ruolo

@@ -2,11 +2,6 @@
 search-title = Cerca
 search-words = Nome, indirizzo o gruppo
 search-none = Nulla di ciò che può vedere ha queste parole nel nome.
-search-people =
-    { $count ->
-        [one] 1 persona
-       *[other] { $number } persone
-    }
 search-groups =
     { $count ->
         [one] 1 gruppo
