@@ -84,11 +84,12 @@ fn every_message_is_used_and_every_used_message_is_there() {
     for fault in &faults {
         assert!(known.contains_key(fault) && known.contains_key(&format!("{fault}-title")), "{fault} is not there");
     }
+    let quoted: BTreeSet<&str> = sources.split('"').collect();
     for key in known.keys() {
         let of_fault = faults.iter().any(|fault| key.strip_suffix("-title").unwrap_or(key) == fault);
-        assert!(of_fault || sources.contains(&format!("\"{key}\"")), "{key} is not used");
+        assert!(of_fault || quoted.contains(key.as_str()), "{key} is not used");
     }
-    for called in [".text(\"", ".with(\"", ".format(\"", "around(lang, \"", "around(shell.lang, \""] {
+    for called in [".text(\"", ".counted(\"", ".with(\"", ".format(\"", "around(lang, \"", "around(shell.lang, \""] {
         for after in sources.split(called).skip(1) {
             let key = after.split('"').next().unwrap();
             assert!(known.contains_key(key), "{key} is not there");

@@ -240,7 +240,7 @@ async fn applications_are_found_by_name_id_and_address() {
     assert_eq!(ada.get("/applications/%6Eew").await.text.matches("<h1><bdi dir=\"auto\">=Sky</bdi></h1>").count(), 1);
 
     let first = ada.get("/applications?rows=10&search=tools").await;
-    assert!(first.says("/applications?search=tools&#38;rows=100\">100 rows</a>"), "{}", first.text);
+    assert!(first.text.contains("/applications?search=tools&#38;rows=100\">100 rows</a>"), "{}", first.text);
     let next = first.page().into_iter().find(|element| element.get("rel") == Some("next")).unwrap();
     let second = ada.get(next.get("href").unwrap()).await;
     assert!(first.says("Tool 09") && !first.says("Tool 10"));

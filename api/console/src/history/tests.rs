@@ -35,8 +35,12 @@ async fn events_are_sentences_with_who_when_and_from_where() {
     let world = eventful();
     let page = world.browser("ada").get("/history").await;
     let group = format!("<a href=\"/groups/{ATLAS}\"><bdi dir=\"auto\">atlas</bdi></a>");
-    let joined = format!("<a href=\"/people/{MIRA}\"><bdi dir=\"auto\">Mira</bdi></a> joined {group}");
-    let suspended = format!("<a href=\"/people/{BEN}\"><bdi dir=\"auto\">Ben</bdi></a> was suspended</td><td>You</td>");
+    let person = |id, name: &str| {
+        let unseen = format!("<span class=\"unseen\"> {}</span>", name.to_lowercase());
+        format!("<a href=\"/people/{id}\"><bdi dir=\"auto\">{name}</bdi>{unseen}</a>")
+    };
+    let joined = format!("{} joined {group}", person(MIRA, "Mira"));
+    let suspended = format!("{} was suspended</td><td>You</td>", person(BEN, "Ben"));
     for words in [joined.as_str(), &suspended, "192.0.2.7", "16 January 2027, 08:00 UTC", "Automatic"] {
         assert!(page.says(words), "{words}: {}", page.text);
     }

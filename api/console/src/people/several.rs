@@ -143,16 +143,16 @@ async fn find(visitor: &Visitor, whom: &Whom, kind: Kind, after: Option<UserId>)
 async fn act(visitor: &Visitor, kind: Kind, agreed: bool) -> Result<Result<Act, Faults>, PageError> {
     let (lang, form) = (visitor.lang(), visitor.form());
     let about = form.get("about");
-    let group = || about.and_then(|id| GroupId::parse(id).ok());
+    let group = about.and_then(|id| GroupId::parse(id).ok());
+    let with_group = if kind == Kind::Join { Act::Join } else { Act::Leave };
     Ok(match kind {
         Kind::Suspend => Ok(Act::Suspend),
         Kind::LetIn => Ok(Act::LetIn),
-        Kind::Leave => Ok(Act::Leave(group().ok_or_else(|| visitor.visit.fail(PageFault::BadRequest))?)),
-        Kind::Join if group().is_some() => group().map(Act::Join).ok_or_else(Faults::none),
+        Kind::Join | Kind::Leave if group.is_some() => group.map(with_group).ok_or_else(Faults::none),
         Kind::End if about.is_some() => about.and_then(|ms| ms.parse().ok()).map(Act::End).ok_or_else(Faults::none),
-        Kind::Join | Kind::End if !agreed => Err(Faults::none()),
-        Kind::Join => match choose::chosen(visitor, GROUP, &Reach::managed(visitor).await?).await? {
-            Chosen::Group { id, .. } => Ok(Act::Join(id)),
+        Kind::Join | Kind::Leave | Kind::End if !agreed => Err(Faults::none()),
+        Kind::Join | Kind::Leave => match choose::chosen(visitor, GROUP, &Reach::managed(visitor).await?).await? {
+            Chosen::Group { id, .. } => Ok(with_group(id)),
             Chosen::Nothing => Err(Faults::one(GROUP, lang.text("people-need-group"))),
             Chosen::Unknown => Err(Faults::one(GROUP, lang.text("tree-unknown"))),
         },
@@ -167,7 +167,7 @@ async fn act(visitor: &Visitor, kind: Kind, agreed: bool) -> Result<Result<Act, 
 async fn inputs(visitor: &Visitor, kind: Kind) -> Result<Vec<Input>, PageError> {
     let lang = visitor.lang();
     match kind {
-        Kind::Join => {
+        Kind::Join | Kind::Leave => {
             let field = Input::line(GROUP, lang.text("people-group"), "off");
             choose::inputs(visitor, field, &Reach::managed(visitor).await?).await
         }
@@ -176,7 +176,7 @@ async fn inputs(visitor: &Visitor, kind: Kind) -> Result<Vec<Input>, PageError> 
             let hint = lang.text("people-last-day-hint");
             Ok(vec![Input { hint, required: false, max: 32, ..field }.typed_in(visitor.form())])
         }
-        Kind::Suspend | Kind::LetIn | Kind::Leave => Ok(Vec::new()),
+        Kind::Suspend | Kind::LetIn => Ok(Vec::new()),
     }
 }
 

@@ -86,6 +86,39 @@ async fn whoever_leaves_a_group_stays_and_so_does_the_group_and_undo_brings_the_
     assert_eq!(ends(&world, MIRA), Some(END));
 }
 
+#[tokio::test]
+async fn the_page_of_somebody_in_very_many_groups_has_one_button_that_asks_which_one_they_leave() {
+    let world = world_with_atlas();
+    join(&world, MIRA, None);
+    let (by, system) = (Provenance::Administrator, Caller::system());
+    for number in 100..150 {
+        let new = NewGroup { id: GroupId([number; 16]), name: format!("shift-{number}"), ..NewGroup::default() };
+        world.decided(|tx| group::create(tx, &vo(), &new, &system));
+        world.decided(|tx| group::add_member(tx, &vo(), MIRA, new.id, None, by, &system));
+    }
+    let ada = world.browser("ada");
+    let shown = ada.get(&page(MIRA)).await;
+    assert!(shown.says("shift-149") && !shown.says("Remove from atlas"), "{}", shown.text);
+    let asked = ada.answer_to(&page(MIRA), &shown, "/people", &[("act", "leave")]).await;
+    assert!(asked.says("Take Mira out of a group?") && ends(&world, MIRA).is_some(), "{}", asked.text);
+    let left = ada.answer_to("/people", &asked, "/people", &[("group", "atlas")]).await;
+    assert!(next(&ada, &left).await.says("Mira has left the group."));
+    assert_eq!(ends(&world, MIRA), None);
+}
+
+#[tokio::test]
+async fn a_search_counts_up_to_a_thousand_and_the_question_about_all_names_their_number() {
+    let world = World::new();
+    for number in 0..1_003_u128 {
+        world.person(UserId(number.to_be_bytes()), &format!("kai{number}"), "Kai", None);
+    }
+    let (ada, address) = (world.browser("ada"), "/people?search=k&choose=true");
+    let list = ada.get(address).await;
+    assert!(list.says("All that the list finds: More than 1,000 people"), "{}", list.text);
+    let asked = ada.answer_to(address, &list, "/people", &[("act", "suspend"), ("all", "true")]).await;
+    assert!(asked.says("Suspend 1,003 people?"), "{}", asked.text);
+}
+
 /// "All" is what the question named, and no more.
 #[tokio::test]
 async fn all_are_those_that_the_list_finds_and_another_one_is_asked_about() {

@@ -42,7 +42,7 @@ struct Kind {
 }
 
 fn kind(lang: Lang, found: Found) -> Kind {
-    let all = (found.has_more).then(|| (found.all, lang.text(found.words.all)));
+    let all = found.has_more.then(|| (found.all, lang.text(found.words.all)));
     Kind { heading: lang.text(found.words.heading), links: found.links, all }
 }
 

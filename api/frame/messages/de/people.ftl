@@ -36,7 +36,7 @@ people-all = Alle, die die Liste findet: { $people }
 people-suspend = Sperren
 people-let-in = Wieder zulassen
 people-join = In eine Gruppe aufnehmen
-people-leave = Aus der Gruppe nehmen
+people-leave = Aus einer Gruppe nehmen
 people-end = Letzten Tag festlegen
 
 people-ask-suspend-one = { $name } sperren?
@@ -57,11 +57,11 @@ people-ask-join =
         [one] In welche Gruppe kommt 1 Person?
        *[other] In welche Gruppe kommen { $number } Personen?
     }
-people-ask-leave-one = { $name } aus der Gruppe nehmen?
+people-ask-leave-one = { $name } aus einer Gruppe nehmen?
 people-ask-leave =
     { $count ->
-        [one] 1 Person aus der Gruppe nehmen?
-       *[other] { $number } Personen aus der Gruppe nehmen?
+        [one] 1 Person aus einer Gruppe nehmen?
+       *[other] { $number } Personen aus einer Gruppe nehmen?
     }
 people-ask-end-one = Bis wann ist { $name } Mitglied?
 people-ask-end =

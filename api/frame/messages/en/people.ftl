@@ -36,7 +36,7 @@ people-all = All that the list finds: { $people }
 people-suspend = Suspend
 people-let-in = Let in again
 people-join = Add to a group
-people-leave = Take out of the group
+people-leave = Take out of a group
 people-end = Set a last day
 
 people-ask-suspend-one = Suspend { $name }?
@@ -57,11 +57,11 @@ people-ask-join =
         [one] Which group does 1 person join?
        *[other] Which group do { $number } people join?
     }
-people-ask-leave-one = Take { $name } out of the group?
+people-ask-leave-one = Take { $name } out of a group?
 people-ask-leave =
     { $count ->
-        [one] Take 1 person out of the group?
-       *[other] Take { $number } people out of the group?
+        [one] Take 1 person out of a group?
+       *[other] Take { $number } people out of a group?
     }
 people-ask-end-one = Until when is { $name } a member?
 people-ask-end =

@@ -36,7 +36,7 @@ people-all = Tous les résultats : { $people }
 people-suspend = Suspendre
 people-let-in = Réactiver
 people-join = Ajouter à un groupe
-people-leave = Retirer du groupe
+people-leave = Retirer d’un groupe
 people-end = Fixer un dernier jour
 
 people-ask-suspend-one = Suspendre { $name } ?
@@ -57,11 +57,11 @@ people-ask-join =
         [one] À quel groupe ajouter { $number } personne ?
        *[other] À quel groupe ajouter { $number } personnes ?
     }
-people-ask-leave-one = Retirer { $name } du groupe ?
+people-ask-leave-one = Retirer { $name } d’un groupe ?
 people-ask-leave =
     { $count ->
-        [one] Retirer { $number } personne du groupe ?
-       *[other] Retirer { $number } personnes du groupe ?
+        [one] Retirer { $number } personne d’un groupe ?
+       *[other] Retirer { $number } personnes d’un groupe ?
     }
 people-ask-end-one = Quel est le dernier jour pour { $name } ?
 people-ask-end =

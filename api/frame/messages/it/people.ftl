@@ -36,7 +36,7 @@ people-all = Tutti i risultati: { $people }
 people-suspend = Sospendi
 people-let-in = Riattiva
 people-join = Aggiungi a un gruppo
-people-leave = Rimuovi dal gruppo
+people-leave = Rimuovi da un gruppo
 people-end = Imposta un ultimo giorno
 
 people-ask-suspend-one = Sospendere { $name }?
@@ -57,11 +57,11 @@ people-ask-join =
         [one] A quale gruppo aggiungere 1 persona?
        *[other] A quale gruppo aggiungere { $number } persone?
     }
-people-ask-leave-one = Rimuovere { $name } dal gruppo?
+people-ask-leave-one = Rimuovere { $name } da un gruppo?
 people-ask-leave =
     { $count ->
-        [one] Rimuovere 1 persona dal gruppo?
-       *[other] Rimuovere { $number } persone dal gruppo?
+        [one] Rimuovere 1 persona da un gruppo?
+       *[other] Rimuovere { $number } persone da un gruppo?
     }
 people-ask-end-one = Qual è l’ultimo giorno per { $name }?
 people-ask-end =

@@ -11,6 +11,9 @@ use super::step::Step;
 use crate::people::act::Kind;
 use crate::people::roles;
 
+/// Groups up to which each has a button that takes the person out. With more the page would be too heavy: one button asks which.
+const WITH_BUTTONS: usize = 50;
+
 /// The groups that somebody is in or will be, as far as the visitor sees them.
 pub(super) fn groups(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -> Result<Section, Abort> {
     let (lang, id, now_ms) = (visitor.lang(), person.key.1, view.now().0);
@@ -25,7 +28,7 @@ pub(super) fn groups(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>)
         access::which(view, visitor.realm(), &visitor.caller, &rights)
     };
     let may = which(Right::ReadGroup)?.into_iter().zip(which(Right::ManageGroup)?);
-    let mut lines = Vec::new();
+    let (mut lines, are_few) = (Vec::new(), all.len() <= WITH_BUTTONS);
     for ((name, group, row), (_, manages)) in all.iter().zip(may).filter(|(_, (sees, _))| *sees) {
         let day = |key: &str, ms: u64| lang.with(key, "day", moment::day(lang, ms).words);
         let from = (row.starts_ms > now_ms).then(|| day("person-group-from", row.starts_ms));
@@ -37,13 +40,14 @@ pub(super) fn groups(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>)
             what: name.clone(),
             href: Some(format!("/groups/{group}")),
             details: from.into_iter().chain(until).collect(),
-            buttons: manages.then(leave).into_iter().collect(),
+            buttons: (manages && are_few).then(leave).into_iter().collect(),
         });
     }
     let mut section = Section::new(lang, "groups", "person-groups", lines);
     section.none = lang.text("person-groups-none");
     if visitor.has(view, Right::MakeSubgroups)? {
         section.buttons.push(Button::act(lang.text("people-join"), id, Kind::Join, ""));
+        section.buttons.extend((!are_few).then(|| Button::act(lang.text("people-leave"), id, Kind::Leave, "")));
     }
     Ok(section)
 }
