@@ -1,19 +1,12 @@
-// An administrator with Chromium and no mouse: Tab, arrow keys, Enter, Space, and typing. Every button and link is looked for by
-// the name that a screen reader says.
+// An administrator with a keyboard alone does what INDIGO IAM's dashboard is used for. The gate takes the first tasks; all of them
+// run with WOAD_FULL=1.
 
 import { asked, done, ensure, turn } from './conversation.mjs';
+import { keyboard } from './keyboard.mjs';
 import { closed, look as lookAt, person } from './looking.mjs';
 
-/** More than the longest page has places for the focus. */
-const PLACES = 150;
-
 const page = await person();
-const here = async () => `${page.url()}: ${(await page.locator('main').innerText()).slice(0, 400)}`;
-const press = (key) => page.keyboard.press(key);
-const link = (name) => page.locator('main').getByRole('link', { name, exact: true }).first();
-const button = (name) => page.locator('main').getByRole('button', { name, exact: true }).first();
-const menu = (name) => page.locator('#menu').getByRole('link', { name, exact: true });
-const says = async (words) => ensure((await page.locator('main').innerText()).includes(words), `not “${words}” at ${await here()}`);
+const { choose, enter, follow, here, menu, press, push, says, tick, type, unfold } = keyboard(page);
 
 /** Looks at the page, and goes on at another node. */
 async function look(name) {
@@ -21,109 +14,276 @@ async function look(name) {
   await turn();
 }
 
-/** Presses Tab until this has the focus, and can be seen to have it. */
-async function goTo(locator) {
-  const wanted = await locator.elementHandle({ timeout: 5000 }).catch(async () => ensure(false, `no ${locator} at ${await here()}`));
-  const focused = () => wanted.evaluate((element) => element === document.activeElement);
-  for (let places = 0; !(await focused()); places += 1) {
-    ensure(places < PLACES, `the keyboard never gets to ${locator} at ${await here()}`);
-    await press('Tab');
+/** Presses a button, and the one of the same name below the question that follows. */
+async function confirm(name, sure = name) {
+  await push(name);
+  await push(sure);
+}
+
+/** Opens a person's page by the search in every page's head. */
+async function open(name) {
+  await type('Find people', name.split(' ')[0]);
+  await enter();
+  await follow(new RegExp(`^${name}`));
+}
+
+async function signIn() {
+  await page.goto(new URL('/login', asked.issuer).href);
+  await type('User name', asked.user);
+  await type('Password', asked.password);
+  await enter();
+  ensure(new URL(page.url()).pathname === '/home', `not signed in: ${await here()}`);
+
+  // Past the menu with two keys.
+  await press('Tab');
+  await press('Enter');
+  await press('Tab');
+  ensure(await page.evaluate("document.activeElement.closest('main, footer') !== null"), 'the first link does not lead past the menu');
+}
+
+async function addPerson() {
+  await menu('People');
+  await follow('Add somebody');
+  await type('First name', 'Zoe');
+  await type('Last name', 'Vogt');
+  await type('E-mail', 'zoe@example.org');
+  await push('Create the account');
+  await says('The account is there.');
+  await look('person');
+}
+
+/** The list follows while somebody types, a line says what is left, and the focus stays. */
+async function findPerson() {
+  await menu('People');
+  await type('Name, user name', 'vog');
+  await page.locator('#list-status[role=status]', { hasText: /^1 person, with .*vog/ }).waitFor();
+  ensure(await page.evaluate("document.activeElement.id === 'search'"), 'the search loses the focus');
+  await page.keyboard.type('t');
+  await page.locator('#list-status', { hasText: 'vogt' }).waitFor();
+  await turn();
+}
+
+/** The leader is killed as soon as there is the group. */
+async function makeGroup() {
+  await menu('Groups');
+  await follow('New group');
+  await type('Name', 'reactor');
+  await push('Create group');
+  await follow('Add people');
+  await type('People to add', 'zoe');
+  await push('Add');
+  await says('Zoe Vogt is in reactor now.');
+  await look('group');
+  await unfold('More');
+  await follow('Change name or description');
+  await type('Description', 'Who measures neutrons');
+  await push('Save');
+  await says('Who measures neutrons');
+}
+
+async function addApplication() {
+  await menu('Applications');
+  await follow('Add an application');
+  await type('What is it called', 'Beam log');
+  await type('Where do people return', 'https://beam.example/callback');
+  await push('Create application');
+  await look('application-made');
+  await follow('Done');
+}
+
+async function suspendByMistake() {
+  await open('Zoe Vogt');
+  await confirm('Suspend');
+  await says('Zoe Vogt is suspended.');
+  await push('Undo');
+  await says('Zoe Vogt can sign in again.');
+}
+
+async function changeAccount() {
+  await open('Zoe Vogt');
+  await follow('Change details');
+  await type('Institute', 'Example University');
+  await unfold('More details');
+  await tick('This is the account of a program');
+  await push('Save');
+  await says('Example University');
+  await push('Mail a link for a new one');
+  await says('A link for a new password was sent');
+  await push('Set a last day');
+  await type('Last day', '2040-01-31');
+  await push('Set a last day');
+  await says('The last day is 31 January 2040');
+  await push('Add to a group');
+  await choose('Group', 'staff');
+  await push('Add to a group');
+  await push('Remove from staff');
+  await says('Zoe Vogt has left the group.');
+}
+
+/** Adds something on a person's page, and takes it away again. */
+async function addAndRemove(button, fields, submit, remove, sure) {
+  await unfold('Add something');
+  await push(button);
+  for (const [label, text] of Object.entries(fields)) await type(label, text);
+  await push(submit);
+  await push(remove);
+  if (sure) await push(sure);
+  ensure((await page.getByRole('button', { name: remove, exact: true }).count()) === 0, `still there: ${await here()}`);
+}
+
+async function changeBelongings() {
+  await open('Zoe Vogt');
+  await addAndRemove('Give a role', {}, 'Give', 'Withdraw: Reader', 'Withdraw');
+  await addAndRemove('Add a certificate', { Certificate: asked.certificate }, 'Add', /^Unlink/, 'Unlink');
+  await addAndRemove('Add a certificate', { 'Certificate of': 'CN=Zoe Vogt,O=Example', 'Issued by': 'CN=Example CA' }, 'Add', 'Unlink Zoe Vogt', 'Unlink');
+  await addAndRemove('Add an SSH key', { 'Public key': asked.ssh_key }, 'Add', /^Unlink/, 'Unlink');
+  await addAndRemove('Link another login', { Issuer: 'https://login.example.edu', Subject: 'zv' }, 'Add', 'Unlink zv', 'Unlink');
+  await addAndRemove('Set an attribute', { Name: 'nickname', Value: 'zv' }, 'Save', 'Remove nickname');
+  await addAndRemove('Set a label', { Name: 'site', Value: 'Bonn' }, 'Save', 'Remove site');
+}
+
+async function manageGroup() {
+  await menu('Groups');
+  await follow('reactor');
+  await unfold('More');
+  await follow('New group below');
+  await type('Name', 'core');
+  await push('Create group');
+  await unfold('More');
+  await follow('Change labels');
+  await type('Labels', 'wlcg.optional-group');
+  await push('Save');
+  await unfold('More');
+  await says('wlcg.optional-group');
+  await follow('Add a manager');
+  await type('Person', 'zoe');
+  await push('Add a manager');
+  await push('Remove Zoe Vogt');
+  await says('Zoe Vogt no longer looks after the group.');
+  await follow('Add people');
+  await type('People to add', 'zoe');
+  await push('Add');
+  await tick(/^Choose Zoe Vogt/);
+  await push('Remove from core');
+  await says('Zoe Vogt is no longer in');
+  await unfold('More');
+  await confirm(/^Delete core/, /^Delete/);
+  await says('is deleted.');
+}
+
+/** Two people want an account, and two a group: one of each gets it. */
+async function decide() {
+  await menu('Requests');
+  await tick(/^Choose Noa Lind/);
+  await push('Approve');
+  await says('Noa Lind has an account.');
+  await tick(/^Choose Ole Lind/);
+  await unfold('Refuse');
+  await type('Reason', 'Nobody here knows you.');
+  await tick('Tell them by mail');
+  await push('Refuse');
+  await says('Ole Lind is refused.');
+  await follow(/^Groups/);
+  await tick(/river\/water$/);
+  await push('Let them in');
+  await says('is in the group river/water.');
+  await tick(/staff$/);
+  await unfold('Refuse');
+  await type('Reason', 'It is for those who work here.');
+  await push('Refuse');
+  await says('was not let into the group staff.');
+}
+
+async function manageApplication() {
+  await menu('Applications');
+  await type('Name, id or address', 'beam');
+  await enter();
+  await follow(/^Beam log/);
+  for (const [part, change] of [
+    ['Permissions', async () => type('What else may it ask for', 'storage.read:/beam').then(() => tick('It gets tokens for itself'))],
+    ['Tokens', async () => type('How long do access tokens last', '20m').then(() => choose('What signs ID tokens', 'ES256'))],
+    ['How it proves who it is', () => type('Or the address where it publishes them', 'https://beam.example/keys')],
+  ]) {
+    await follow('Change');
+    await unfold('More settings');
+    await follow(part);
+    await change();
+    await push('Save');
+    await says('Saved.');
   }
-  const outline = await wanted.evaluate((element) => getComputedStyle(element).outlineStyle);
-  ensure(outline !== 'none', `nobody sees that the focus is on ${locator} at ${await here()}`);
+  await type('User name or e-mail address', 'zoe');
+  await push('Add');
+  await push('Remove Zoe Vogt');
+  await says("They don't look after it any more.");
+  await push('New secret');
+  await tick('Somebody else may know the old one');
+  await push('Make a new secret');
+  await says('Copy the secret now');
+  await follow('Done');
+  await confirm('Suspend');
+  await push('Resume');
+  await says('Beam log can be used again.');
 }
 
-/** Presses a button or follows a link, and waits for the page to which it leads. */
-async function enter(locator) {
-  if (locator) await goTo(locator);
-  await Promise.all([page.waitForEvent('load'), press('Enter')]);
+/** What one person allowed an application, all that an application has, and an application itself. */
+async function endAccess() {
+  await open('Test Person mira');
+  await confirm('Withdraw access of Data portal', 'Withdraw');
+  await confirm('Sign out everywhere');
+  await says('All sessions and tokens are ended.');
+  await menu('Applications');
+  await follow(/^Data portal/);
+  await confirm('End its access');
+  await says('All access that Data portal had has ended.');
+  await confirm('Delete the application');
+  await says('Data portal is deleted.');
 }
 
-async function type(selector, text) {
-  await goTo(page.locator(selector));
-  await press('Control+A');
-  await page.keyboard.type(text);
+async function manageScopes() {
+  await menu('Access rules');
+  await follow('Scopes');
+  await follow('Add a scope');
+  await type('What is the scope called', 'beam.control');
+  await type('What can an application do', 'move the beam');
+  await push('Save the scope');
+  await follow('beam.control');
+  await type('What can an application do', 'move and stop the beam');
+  await push('Save the scope');
+  await says('move and stop the beam');
+  await follow('beam.control');
+  await confirm('Delete the scope');
+  await says('Deleted: beam.control');
 }
 
-await page.goto(new URL('/login', asked.issuer).href);
-await type('#username', asked.user);
-await type('#password', asked.password);
-await enter();
-ensure(new URL(page.url()).pathname === '/home', `not signed in: ${await here()}`);
-
-// Past the menu with two keys.
-await press('Tab');
-await press('Enter');
-await press('Tab');
-ensure(await page.evaluate("document.querySelector('main, footer').contains(document.activeElement) || document.activeElement.closest('footer') !== null"), 'the first link does not lead past the menu');
-
-// Somebody new.
-await enter(menu('People'));
-await enter(link('Add somebody'));
-await type('#given', 'Mira');
-await type('#family', 'Vogt');
-await type('#email', 'mira@example.org');
-await look('person-new');
-await enter(button('Create the account'));
-await look('person-link');
-await enter(link('Done'));
-await look('person');
-
-// The list follows while somebody types, and the focus stays.
-await enter(menu('People'));
-const status = page.locator('#list-status');
-const before = await status.innerText();
-/** Waits until the line says something else. */
-const told = async (holds) => {
-  for (let times = 0; !holds(await status.innerText()); times += 1) {
-    ensure(times < 200, `the status line goes on saying “${await status.innerText()}”`);
-    await page.waitForTimeout(50);
+async function manageRules() {
+  await menu('Settings');
+  await follow('Rules of use');
+  await confirm('Remove the rules');
+  await says('There are no rules of use now.');
+  for (const text of ['Be careful with the beam.', 'Be very careful with the beam.']) {
+    await menu('Settings');
+    await follow('Rules of use');
+    await type('What do the rules say', text);
+    await confirm('Save', 'Ask everybody to sign');
+    await says('The rules of use are saved.');
   }
-};
-await type('#search', 'vog');
-await told((words) => words !== before);
-ensure((await status.innerText()).startsWith('1 person'), `found: ${await status.innerText()}`);
-ensure(await page.evaluate("document.activeElement.id === 'search'"), 'the search loses the focus');
-await page.keyboard.type('t');
-await told((words) => words.includes('vogt'));
-await look('people-found');
+  await open('Noa Lind');
+  await confirm('Note as signed');
+  await confirm('Ask to sign again');
+  await says('The rules of use are to be signed again.');
+}
 
-// A group, and the person in it. The leader is killed as soon as there is the group.
-await enter(menu('Groups'));
-await enter(link('New group'));
-await type('#name', 'reactor');
-await enter(button('Create group'));
-await enter(link('Add people'));
-await type('#lines-people', 'mira');
-await enter(button('Add'));
-await says('Mira Vogt is in reactor now.');
-await look('group');
-await goTo(page.locator('main summary', { hasText: 'More' }).last());
-await press('Space');
-await enter(link('Change name or description'));
-await type('#lines-description', 'Who measures neutrons');
-await enter(button('Save'));
-await says('Who measures neutrons');
+async function deletePerson() {
+  await open('Noa Lind');
+  await confirm('Delete the account');
+  await says('The account of Noa Lind is deleted.');
+}
 
-// An application.
-await enter(menu('Applications'));
-await enter(link('Add an application'));
-await type('#name', 'Data portal');
-await type('#lines-back', 'https://portal.example/callback');
-await look('application-new');
-await enter(button('Create application'));
-await look('application-made');
-await enter(link('Done'));
-await look('application');
-
-// Suspended by mistake.
-await type('#find', 'mira');
-await enter();
-await enter(link('Mira Vogt'));
-await enter(button('Suspend'));
-await enter(button('Suspend'));
-await says('Mira Vogt is suspended.');
-await enter(button('Undo'));
-await says('Mira Vogt can sign in again.');
+const FIRST = [signIn, addPerson, findPerson, makeGroup, addApplication, suspendByMistake];
+const FURTHER = [changeAccount, changeBelongings, manageGroup, decide, manageApplication, endAccess, manageScopes, manageRules, deletePerson];
+for (const task of asked.whole ? [...FIRST, ...FURTHER] : FIRST) {
+  await task();
+  await turn();
+}
 
 done({ screenshots: await closed(() => false) });

@@ -154,6 +154,19 @@ for (const [name, address] of Object.entries(asked.console)) {
   await rut.goto(at(address));
   await look(rut, `console-${name}`);
 }
+// Questions, and what is said after a step.
+for (const [name, page, button] of [
+  ['suspend', 'people-one', 'Suspend'],
+  ['erase', 'people-one', 'Erase all data'],
+  ['join', 'people-one', 'Add to a group'],
+  ['end-access', 'applications-one', 'End its access'],
+]) {
+  await rut.goto(at(asked.console[page]));
+  await pressed(rut, `main button:text-is("${button}")`);
+  await look(rut, `console-question-${name}`);
+}
+await pressed(rut, 'main form button[type=submit]');
+await look(rut, 'console-outcome');
 await rut.setViewportSize({ width: 360, height: 740 });
 await rut.locator('button.menu').click();
 await rut.screenshot({ path: join(asked.artifacts, 'console-menu-phone.png') });

@@ -25,6 +25,7 @@ const ARGUMENTS = [
 
 const chromium = await playwright.chromium.launch({ executablePath: asked.chromium, args: ARGUMENTS });
 const complaints = [];
+const flaws = [];
 const screenshots = [];
 
 /** A browser window of somebody new, without cookies. */
@@ -45,7 +46,7 @@ async function faults(page) {
 /** Where axe looks: it sees each layout and all colours in two. In full it looks at the third, too. */
 const JUDGED = process.env.WOAD_FULL === '1' ? Object.keys(SIZES) : ['desk', 'dark'];
 
-/** Looks at a page at each size. */
+/** Looks at a page at each size. What is wrong with it is told by `closed`, so that one run finds the flaws of all pages. */
 export async function look(page, name) {
   for (const [size, viewport] of Object.entries(SIZES)) {
     await page.setViewportSize(viewport);
@@ -55,13 +56,13 @@ export async function look(page, name) {
     await page.screenshot({ path, fullPage: true });
     screenshots.push(path);
     const found = JUDGED.includes(size) ? await faults(page) : '';
-    ensure(found === '', `axe at ${name} (${size}): ${found}`);
+    if (found !== '') flaws.push(`axe at ${name} (${size}): ${found}`);
     const wide = await page.evaluate('document.documentElement.scrollWidth');
-    ensure(wide <= viewport.width, `${name} is ${wide} pixels wide (${size})`);
+    if (wide > viewport.width) flaws.push(`${name} is ${wide} pixels wide (${size})`);
     if (dark) await page.emulateMedia({ colorScheme: null });
   }
   await page.setViewportSize(SIZES.desk);
-  ensure((await page.locator('h1').count()) === 1, `${name} has not one heading`);
+  if ((await page.locator('h1').count()) !== 1) flaws.push(`${name} has not one heading`);
 }
 
 /** Whether an element is on the first screen of a phone, of which the browser's own bars take a part. */
@@ -75,6 +76,7 @@ export async function onFirstScreen(page, selector) {
 
 /** Ends the browser; the paths of all screenshots. Chromium may have complained of nothing but what `expected` knows. */
 export async function closed(expected) {
+  ensure(flaws.length === 0, flaws.join('\n'));
   const unexpected = complaints.filter((text) => !expected(text));
   ensure(unexpected.length === 0, `Chromium complains: ${unexpected.join('; ')}`);
   await chromium.close();

@@ -4,14 +4,15 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
-use woad_tests::{Foreign, artifacts, eventually, node_modules, not_exercised};
+use woad_tests::{
+    Cluster, Foreign, MailSink, Setup, artifacts, eventually, free_address, node_modules, not_exercised, sized,
+};
 
 use crate::chromium::{described, program};
-use crate::organisation::order;
-use crate::world::World;
+use crate::organisation::{Organisation, SSH_KEY, order};
 
-/// A dozen pages.
-const PATIENCE: Duration = Duration::from_secs(110);
+/// In full, some two hundred pages.
+const PATIENCE: Duration = Duration::from_secs(400);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_administrator_works_by_keyboard_with_chromium_while_the_leader_is_killed() -> Result<()> {
@@ -21,22 +22,27 @@ async fn an_administrator_works_by_keyboard_with_chromium_while_the_leader_is_ki
     let Some(chromium) = program() else {
         return not_exercised("Chromium is not installed");
     };
-    let mut world = World::new().await?;
-    let at = format!("/v1/realms/{}", world.realm.id);
-    let admin = world.cluster.node(0)?.admin.clone();
+    let mail_at = free_address()?;
+    let mut cluster = Cluster::configured(Setup::default(), &MailSink::section(mail_at)).await?;
+    let sink = MailSink::start(mail_at, Duration::ZERO).await?;
+    let gate = cluster.gate().await?;
+    let realm = cluster.realm_behind(&gate, 0, json!({})).await?;
+    let (admin, at) = (cluster.node(0)?.admin.clone(), format!("/v1/realms/{}", realm.id));
     order(&admin, "PATCH", &at, &described()).await?;
-    let role = json!({"role": "administrator", "user": world.person.id});
-    order(&admin, "POST", &format!("{at}/roles"), &role).await?;
+    order(&admin, "PATCH", &at, &json!({"settings": {"mail_language": "en"}})).await?;
+    let administrator = Organisation::new(&cluster, &realm, &sink).await?.administrator;
 
     let asked = json!({
         "chromium": chromium,
-        "issuer": world.realm.issuer,
-        "user": world.person.user_name,
-        "password": world.person.password,
+        "issuer": realm.issuer,
+        "user": administrator.user_name,
+        "password": administrator.password,
+        "certificate": cluster.authority.pem(),
+        "ssh_key": SSH_KEY,
+        "whole": sized(false, true),
         "artifacts": artifacts("console")?,
     });
-    let conversation = Foreign::node(&modules, "console.mjs").converse(&asked, &world.gate, PATIENCE);
-    let cluster = &mut world.cluster;
+    let conversation = Foreign::node(&modules, "console.mjs").converse(&asked, &gate, PATIENCE);
     // As soon as the administrator has made a group; there is much to do after that.
     let accident = async {
         let group = format!("{at}/groups/name:reactor");
@@ -47,17 +53,18 @@ async fn an_administrator_works_by_keyboard_with_chromium_while_the_leader_is_ki
         anyhow::Ok(leader)
     };
     let (_, leader) = tokio::try_join!(conversation, accident)?;
-    world.cluster.node_mut(leader)?.start(None)?;
-    world.cluster.node_mut(leader)?.ready().await?;
+    cluster.node_mut(leader)?.start(None)?;
+    cluster.node_mut(leader)?.ready().await?;
 
     let found = order(&admin, "GET", &format!("{at}/users?search=vogt"), &Value::Null).await?;
-    let mira = found.pointer("/users/0").context("nobody was added")?;
-    ensure!(mira["active"] == true, "still suspended: {mira}");
+    let zoe = found.pointer("/users/0").context("nobody was added")?;
+    ensure!(zoe["active"] == true, "still suspended: {zoe}");
     let members = order(&admin, "GET", &format!("{at}/groups/name:reactor/members"), &Value::Null).await?;
-    ensure!(members.to_string().contains(mira["id"].as_str().context("no id")?), "not in the group: {members}");
+    ensure!(members.to_string().contains(zoe["id"].as_str().context("no id")?), "not in the group: {members}");
     let group = order(&admin, "GET", &format!("{at}/groups/name:reactor"), &Value::Null).await?;
     ensure!(group["description"] == "Who measures neutrons", "{group}");
     let clients = order(&admin, "GET", &format!("{at}/clients"), &Value::Null).await?;
-    ensure!(clients.to_string().contains("https://portal.example/callback"), "no application: {clients}");
-    world.finish().await
+    ensure!(clients.to_string().contains("https://beam.example/callback"), "no application: {clients}");
+    ensure!(gate.carried().iter().all(|count| *count > 0), "a node had no part: {:?}", gate.carried());
+    cluster.finish().await
 }

@@ -12,11 +12,21 @@ use woad_tests::{
 
 use crate::chromium::{described, program};
 use crate::links::walk;
-use crate::organisation::{Organisation, order};
+use crate::organisation::{Organisation, SSH_KEY, order};
 
 /// Some hundred pages, each looked at three times.
 const PATIENCE: Duration = Duration::from_secs(900);
-const SSH_KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ7MFgvCP0NJDDlWSxZMhOgJ+xKtIjYjRgVgmLyHzq8p";
+/// Pages that look another way with a parameter, or have none without.
+const WITH_PARAMETERS: [&str; 8] = [
+    "/search?search=a",
+    "/try?client",
+    "/people?choose=true",
+    "/people?only=role",
+    "/groups?below",
+    "/applications/*/change?part=access",
+    "/applications/*/change?part=tokens",
+    "/applications/*/change?part=proof",
+];
 
 /// An application, as the script asks for it.
 async fn client(cluster: &Cluster, realm: &Realm, id: &str, scope: &str, more: Value) -> Result<Value> {
@@ -58,8 +68,11 @@ async fn furnish(cluster: &Cluster, realm: &Realm, person: &Person) -> Result<()
 /// An address for each of the console's pages, by a name for its pictures.
 async fn console(cluster: &Cluster, realm: &Realm, administrator: &Person) -> Result<BTreeMap<String, String>> {
     let all = walk(Browser::new(&cluster.endpoints(), &realm.issuer), realm, administrator).await?;
-    let pages = all.into_iter().filter(|(page, _)| !page.contains('?') && page != "/account/data");
-    Ok(pages.map(|(page, address)| (page.trim_matches('/').replace('/', "-").replace('*', "one"), address)).collect())
+    let is_page = |page: &str| page != "/account/data" && (!page.contains('?') || WITH_PARAMETERS.contains(&page));
+    let pages = all.into_iter().filter(|(page, _)| is_page(page));
+    Ok(pages
+        .map(|(page, address)| (page.trim_matches('/').replace(['/', '?', '='], "-").replace('*', "one"), address))
+        .collect())
 }
 
 async fn link(cluster: &Cluster, path: &str, body: &Value) -> Result<String> {
@@ -109,8 +122,9 @@ async fn every_page_with_chromium() -> Result<()> {
     client(&cluster, &realm, "tools", reading, device).await?;
     let codes =
         cluster.nodes[0].https.post_form("/devicecode", &[("client_id", "tools")]).await?.expect(200)?.json()?;
-    let organisation = Organisation::new(&cluster, &realm, &sink).await?;
     let administrator = json!({"user_name": "root", "email": "root@example.org", "given": "Rut", "family": "Okoye"});
+    let administrator_link = link(&cluster, &format!("{path}/administrators"), &administrator).await?;
+    let organisation = Organisation::new(&cluster, &realm, &sink).await?;
 
     let asked = json!({
         "chromium": chromium,
@@ -129,7 +143,7 @@ async fn every_page_with_chromium() -> Result<()> {
         "link": link(&cluster, &format!("{path}/users/{}/set-password-link", alice.id), &json!({})).await?,
         "administrator": organisation.administrator.user_name,
         "console": console(&cluster, &realm, &organisation.administrator).await?,
-        "administrator_link": link(&cluster, &format!("{path}/administrators"), &administrator).await?,
+        "administrator_link": administrator_link,
     });
     Foreign::node(&modules, "gallery.mjs").converse(&asked, &gate, PATIENCE).await?;
     println!("screenshots: {}", artifacts("gallery")?.display());

@@ -1,4 +1,5 @@
-//! Every link of every page works for whoever sees it, and no page needs a script.
+//! Every link of every page works for whoever sees it, no page needs a script, and no two controls of a page that do different
+//! things are called alike.
 
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, VecDeque};
@@ -9,6 +10,7 @@ use anyhow::{Result, ensure};
 use regex::Regex;
 use reqwest::Url;
 use serde_json::json;
+use woad_test_realm::controls::unclear;
 use woad_tests::{Answer, Browser, Cluster, MailSink, Page, Person, Realm, Setup, free_address, unescaped};
 
 use crate::organisation::Organisation;
@@ -22,6 +24,9 @@ const ADMINISTRATOR: &str = "
     /applications/new /access/rules/* /access/scopes/* /access/exchange/* /access/why /history /overview /requests/*
     /requests/groups /requests/invitations /settings/rules /settings/mails/*/*";
 const READER: &str = "/people/* /groups/* /applications/* /access/rules/* /settings";
+const AUDITOR: &str = "/people/* /groups/* /applications/* /history";
+const OF_PEOPLE: &str = "/overview /people/* /people/new /groups/*/add /requests/* /requests/groups";
+const OF_CLIENTS: &str = "/overview /applications/* /applications/*/change /applications/new";
 const MANAGER: &str = "/groups/* /groups/*/add /groups/*/change /requests/groups";
 const MEMBER: &str = "/account /account/data /account/groups /account/applications/own/* /rules";
 
@@ -48,7 +53,8 @@ fn links(page: &str) -> Vec<(String, bool)> {
 fn shape(url: &Url) -> String {
     let mut path: Vec<&str> = Vec::new();
     for part in url.path().split('/') {
-        let is_name = part != "new" && matches!(path[..], [.., "scopes" | "mails"] | [.., "mails", "*"]);
+        let is_name =
+            part != "new" && matches!(path[..], ["", "applications"] | [.., "scopes" | "mails"] | [.., "mails", "*"]);
         path.push(if is_name || IDS.is_match(part) { "*" } else { part });
     }
     let query: Vec<(String, String)> = url.query_pairs().into_owned().collect();
@@ -71,7 +77,8 @@ fn fault(answer: &Answer) -> Option<String> {
         Some(format!("{} bytes", body.len()))
     } else {
         let button = BUTTONS.find_iter(body).find(|tag| needs_script(tag.as_str()));
-        button.map(|tag| format!("does nothing without a script: {}", tag.as_str()))
+        let alike = || Some(unclear(body)).filter(|all| !all.is_empty()).map(|all| format!("called alike: {all:?}"));
+        button.map(|tag| format!("does nothing without a script: {}", tag.as_str())).or_else(alike)
     }
 }
 
@@ -111,7 +118,7 @@ pub(crate) async fn walk(mut browser: Browser, realm: &Realm, person: &Person) -
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn every_link_of_the_console_works_for_whoever_sees_it() -> Result<()> {
+async fn every_link_of_the_console_works_for_whoever_sees_it_and_has_a_name_of_its_own() -> Result<()> {
     let mail_at = free_address()?;
     let setup = Setup { nodes: 1, ..Setup::default() };
     let cluster = Cluster::configured(setup, &MailSink::section(mail_at)).await?;
@@ -119,10 +126,16 @@ async fn every_link_of_the_console_works_for_whoever_sees_it() -> Result<()> {
     let realm = cluster.realm(0, json!({})).await?;
     let people = Organisation::new(&cluster, &realm, &sink).await?;
     let walk = |person| walk(Browser::new(&cluster.endpoints(), &realm.issuer), &realm, person);
-    let (administrator, reader) = (walk(&people.administrator).await?, walk(&people.reader).await?);
-    let (manager, member) = (walk(&people.manager).await?, walk(&people.member).await?);
-
-    for (seen, pages) in [(&administrator, ADMINISTRATOR), (&reader, READER), (&manager, MANAGER), (&member, MEMBER)] {
+    let (administrator, member) = (walk(&people.administrator).await?, walk(&people.member).await?);
+    for (seen, pages) in [
+        (&administrator, ADMINISTRATOR),
+        (&walk(&people.reader).await?, READER),
+        (&walk(&people.auditor).await?, AUDITOR),
+        (&walk(&people.of_people).await?, OF_PEOPLE),
+        (&walk(&people.of_clients).await?, OF_CLIENTS),
+        (&walk(&people.manager).await?, MANAGER),
+        (&member, MEMBER),
+    ] {
         let missing: Vec<&str> = pages.split_whitespace().filter(|page| !seen.contains_key(*page)).collect();
         ensure!(missing.is_empty(), "no link leads to {missing:?}, only to {:?}", seen.keys());
     }

@@ -11,11 +11,17 @@ const MAIL: Duration = Duration::from_secs(20);
 /// A form that is filled in faster is taken for a program's.
 const TYPING: Duration = Duration::from_millis(3_200);
 const CALLBACK: &str = "https://portal.example/callback";
+pub(crate) const SSH_KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIJ7MFgvCP0NJDDlWSxZMhOgJ+xKtIjYjRgVgmLyHzq8p";
 
 /// Somebody with each role, all of whom can sign in.
 pub(crate) struct Organisation {
     pub(crate) administrator: Person,
     pub(crate) reader: Person,
+    pub(crate) auditor: Person,
+    /// The people's administrator.
+    pub(crate) of_people: Person,
+    /// The clients' administrator.
+    pub(crate) of_clients: Person,
     /// Looks after the group `river`.
     pub(crate) manager: Person,
     /// Has no role.
@@ -45,10 +51,11 @@ pub(crate) async fn mailed(sink: &MailSink, to: &str, path: &str) -> Result<Stri
 }
 
 /// Somebody applies for an account, and shows that the address is theirs.
-async fn applies(mut browser: Browser, sink: &MailSink) -> Result<()> {
-    let email = "noa@example.org";
+async fn applies(mut browser: Browser, given: &str, sink: &MailSink) -> Result<()> {
+    let user_name = given.to_lowercase();
+    let email = &format!("{user_name}@example.org");
     let mut form = browser.open("/start-registration").await?.form("given_name")?;
-    let answers = [("given_name", "Noa"), ("family_name", "Lind"), ("email", email), ("username", "noa")];
+    let answers = [("given_name", given), ("family_name", "Lind"), ("email", email), ("username", &user_name)];
     for (name, value) in answers.into_iter().chain([("notes", "I count fish with Ben.")]) {
         form = form.with(name, value);
     }
@@ -67,30 +74,39 @@ impl Organisation {
         let settings = json!({"registration": "approval", "client_registration": "people"});
         order(admin, "PATCH", &at, &json!({ "settings": settings })).await?;
         let browser = || Browser::new(&cluster.endpoints(), &realm.issuer);
-        let (applied, organisation) = tokio::join!(applies(browser(), sink), async {
-            for (name, about) in
-                [("river", "Who measures the river"), ("river/fish", ""), ("river/water", ""), ("staff", "")]
-            {
-                make("groups", json!({"full_name": name, "description": about})).await?;
-            }
-            let person = async |name: &str, group: &str| {
-                let person = Person::create(admin, realm, name).await?;
-                order(admin, "PUT", &format!("{at}/groups/name:{group}/members/{}", person.id), &json!({})).await?;
-                anyhow::Ok(person)
-            };
-            let all = Self {
-                administrator: person("rut", "staff").await?,
-                reader: person("lea", "staff").await?,
-                manager: person("ben", "river").await?,
-                member: person("mira", "river%2Ffish").await?,
-            };
-            for (role, user) in [("administrator", &all.administrator), ("reader", &all.reader)] {
-                make("roles", json!({"role": role, "user": user.id})).await?;
-            }
-            make("roles", json!({"role": "manager", "of": "river", "user": all.manager.id})).await?;
-            anyhow::Ok(all)
-        });
-        let (organisation, ()) = (organisation?, applied?);
+        let ((), (), organisation) =
+            tokio::try_join!(applies(browser(), "Noa", sink), applies(browser(), "Ole", sink), async {
+                for (name, about) in
+                    [("river", "Who measures the river"), ("river/fish", ""), ("river/water", ""), ("staff", "")]
+                {
+                    make("groups", json!({"full_name": name, "description": about})).await?;
+                }
+                let person = async |name: &str, group: &str| {
+                    let person = Person::create(admin, realm, name).await?;
+                    order(admin, "PUT", &format!("{at}/groups/name:{group}/members/{}", person.id), &json!({})).await?;
+                    anyhow::Ok(person)
+                };
+                let all = Self {
+                    administrator: person("rut", "staff").await?,
+                    reader: person("lea", "staff").await?,
+                    auditor: person("aud", "staff").await?,
+                    of_people: person("pia", "staff").await?,
+                    of_clients: person("cleo", "staff").await?,
+                    manager: person("ben", "river").await?,
+                    member: person("mira", "river%2Ffish").await?,
+                };
+                for (role, user) in [
+                    ("administrator", &all.administrator),
+                    ("reader", &all.reader),
+                    ("auditor", &all.auditor),
+                    ("people-administrator", &all.of_people),
+                    ("client-administrator", &all.of_clients),
+                ] {
+                    make("roles", json!({"role": role, "user": user.id})).await?;
+                }
+                make("roles", json!({"role": "manager", "of": "river", "user": all.manager.id})).await?;
+                anyhow::Ok(all)
+            })?;
 
         let mut body = Application::body("portal", Kind::Confidential, CALLBACK);
         body["client"]["client_name"] = "Data portal".into();
@@ -108,16 +124,18 @@ impl Organisation {
         Ok(organisation)
     }
 
-    /// A member uses an application, makes one, and asks to join a group.
+    /// A member uses an application, makes one, and asks to join two groups.
     async fn member_works(&self, portal: &Application, mut browser: Browser) -> Result<()> {
         portal.code(&mut browser, &self.member, "openid profile").await?;
         let form = browser.open("/account/applications/new").await?.form("lines-back")?;
         let form = form.with("name", "Fish counter").with("kind", "desktop");
         let made = browser.submit(&form).await?;
         ensure!(made.answer()?.body.contains("client-id"), "no application: {made:?}");
-        let form = browser.open("/account/groups").await?.form("notes")?;
-        let asked = browser.submit(&form.with("group", "river/water").with("notes", "Fish live in it.")).await?;
-        ensure!(asked.answer()?.body.contains("withdraw"), "no request: {asked:?}");
+        for (group, why) in [("river/water", "Fish live in it."), ("staff", "I am here every day.")] {
+            let form = browser.open("/account/groups").await?.form("notes")?;
+            let asked = browser.submit(&form.with("group", group).with("notes", why)).await?;
+            ensure!(asked.answer()?.body.contains("withdraw"), "no request: {asked:?}");
+        }
         Ok(())
     }
 }

@@ -1,0 +1,73 @@
+// Chromium without a mouse: Tab, Enter, Space, and typing. Every button, link and field is looked for by the name that a screen
+// reader says.
+
+import { ensure } from './conversation.mjs';
+
+/** More than the longest page has places for the focus. */
+const PLACES = 150;
+
+/** What somebody with a keyboard alone does with a page. */
+export function keyboard(page) {
+  const main = page.locator('main');
+  const here = async () => `${page.url()}: ${(await main.innerText()).slice(0, 600)}`;
+  const press = (key) => page.keyboard.press(key);
+  const named = (role) => (name) => main.getByRole(role, { name, exact: true }).first();
+
+  /** Presses Tab until this has the focus, and can be seen to have it. */
+  async function goTo(locator) {
+    const wanted = await locator.elementHandle({ timeout: 5000 }).catch(async () => ensure(false, `no ${locator} at ${await here()}`));
+    // How often Tab has to be pressed at least, so that the browser is not asked after each time. Radio buttons share one place.
+    const ahead = () =>
+      wanted.evaluate((element) => {
+        if (element === document.activeElement) return getComputedStyle(element).outlineStyle;
+        const all = [...document.querySelectorAll('a[href], button, summary, select, textarea, input:not([type=radio])')];
+        const places = all.filter((one) => one.checkVisibility());
+        const from = places.indexOf(document.activeElement);
+        return from < 0 ? 1 : Math.max(1, places.indexOf(element) - from);
+      });
+    let [pressed, far] = [0, await ahead()];
+    for (; typeof far === 'number'; far = await ahead()) {
+      pressed += far;
+      if (pressed > PLACES) ensure(false, `the keyboard never gets to ${locator} at ${await here()}`);
+      for (let times = 0; times < far; times += 1) await press('Tab');
+    }
+    if (far === 'none') ensure(false, `nobody sees that the focus is on ${locator} at ${await here()}`);
+  }
+
+  /** Presses a button or follows a link, and waits for the page to which it leads. */
+  async function enter(locator) {
+    if (locator) await goTo(locator);
+    await Promise.all([page.waitForEvent('load'), press('Enter')]);
+  }
+
+  /** Ticks a box, or opens what is folded. */
+  async function space(locator) {
+    await goTo(locator);
+    await press('Space');
+  }
+
+  return {
+    here,
+    press,
+    enter,
+    follow: (name) => enter(named('link')(name)),
+    push: (name) => enter(named('button')(name)),
+    menu: (name) => enter(page.locator('#menu').getByRole('link', { name, exact: true })),
+    tick: (name) => space(named('checkbox')(name)),
+    unfold: (words) => space(main.locator('summary', { hasText: words }).last()),
+    /** Replaces what a field holds. `label`: how its name begins. */
+    async type(label, text) {
+      await goTo(page.getByLabel(new RegExp(`^${label}`)).and(page.locator('input, textarea')).first());
+      await press('Control+A');
+      await page.keyboard.insertText(text);
+    },
+    /** Chooses from a list by typing. */
+    async choose(label, text) {
+      await goTo(main.getByRole('combobox', { name: label }));
+      await page.keyboard.type(text);
+    },
+    async says(words) {
+      if (!(await main.innerText()).includes(words)) ensure(false, `not “${words}” at ${await here()}`);
+    },
+  };
+}
