@@ -1,13 +1,14 @@
-//! People, groups and lists alone, at one node: every way in which they are got, listed, searched and ordered, with few
-//! people and with many.
+//! People, groups and lists alone, at one node: every way in which they are got, listed, searched and ordered, by SCIM
+//! and in the console, with few people and with many.
 
 mod groups;
 mod kinds;
+mod pages;
 
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use anyhow::ensure;
+use anyhow::{Context as _, ensure};
 use http::StatusCode;
 
 use self::groups::{Groups, MEMBERS};
@@ -59,7 +60,7 @@ struct Loaded {
     cluster: Cluster,
     provisioner: Provisioner,
     groups: Groups,
-    /// Where the person is who is in many groups.
+    /// The id of the person who is in many groups.
     busy: String,
 }
 
@@ -80,7 +81,10 @@ impl Loaded {
     }
 
     async fn kinds(&self) -> anyhow::Result<Vec<Kind>> {
-        kinds(&self.call()?, self.provisioner.made(), &self.groups, &self.busy).await
+        let users = self.provisioner.made();
+        let mut all = pages::kinds(&self.cluster, users, &self.groups, &self.busy).await?;
+        all.extend(kinds(&self.call()?, users, &self.groups, &self.busy).await?);
+        Ok(all)
     }
 
     fn memory(&self) -> anyhow::Result<f64> {
@@ -90,19 +94,21 @@ impl Loaded {
 
 /// A row for each kind of request: with many people, beside the same with few in turn.
 async fn measure(few: &Loaded, many: &Loaded, report: &mut Report) -> anyhow::Result<()> {
-    let (with_few, with_many, users) = (few.call()?, many.call()?, many.provisioner.made());
+    let users = many.provisioner.made();
     for (fewer, more) in few.kinds().await?.iter().zip(&many.kinds().await?) {
         let (warm_up, run) = TIMES;
-        load::run(&with_few, CLIENTS, &Repeat::new(&fewer.asks, warm_up, fewer.needle)).await?;
-        load::run(&with_many, CLIENTS, &Repeat::new(&more.asks, warm_up, more.needle)).await?;
+        let bytes = more.call.answer(0, more.asks.first().context("nothing is asked")?).await?.body().len();
+        load::run(&fewer.call, CLIENTS, &Repeat::new(&fewer.asks, warm_up, fewer.needle)).await?;
+        load::run(&more.call, CLIENTS, &Repeat::new(&more.asks, warm_up, more.needle)).await?;
         let (mut theirs, mut ours, meter) = (Rates::default(), Rates::default(), Meter::start());
         for _ in 0..RUNS {
-            theirs.add(load::run(&with_few, CLIENTS, &Repeat::new(&fewer.asks, run, fewer.needle)).await?);
-            ours.add(load::run(&with_many, CLIENTS, &Repeat::new(&more.asks, run, more.needle)).await?);
+            theirs.add(load::run(&fewer.call, CLIENTS, &Repeat::new(&fewer.asks, run, fewer.needle)).await?);
+            ours.add(load::run(&more.call, CLIENTS, &Repeat::new(&more.asks, run, more.needle)).await?);
         }
         let limit = meter.stop().limit(Waits::Peers);
         let row = Row::rates(format!("{}, {CLIENTS} clients, {users} users", more.name), &ours)?.limit(limit);
-        report.add(row.beside_p50(&format!("with {} users", few.provisioner.made()), &theirs, &ours)?);
+        let row = row.beside_p50(&format!("with {} users", few.provisioner.made()), &theirs, &ours)?;
+        report.add(row.beside_text(&format!("{} KiB", bytes.div_ceil(1024))));
     }
     Ok(())
 }

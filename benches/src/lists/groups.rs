@@ -9,7 +9,7 @@ use http::{Response, StatusCode};
 use serde_json::{Value, json};
 
 use crate::load::{self, Ask, Call, Work};
-use crate::scim::{USERS, listed};
+use crate::scim::listed;
 
 /// Where groups are.
 pub(crate) const GROUPS: &str = "/scim/v2/Groups";
@@ -89,12 +89,12 @@ impl Groups {
         Ok(())
     }
 
-    /// Puts somebody into so many groups of their own, and says where they are.
+    /// Puts somebody into so many groups of their own, and gives their id.
     pub(crate) async fn busy_person(call: &Call) -> anyhow::Result<String> {
         let first = call.answer(0, &Ask::get(listed("sortBy=userName&attributes=userName"))).await?;
         let person = ids(&serde_json::from_slice(first.body())?).into_iter().next().context("nobody is there")?;
         let posts = (0..MANY).map(|number| post(&format!("own-{number}"), std::slice::from_ref(&person))).collect();
         load::run(call, IN_FLIGHT, &load::Once::new(posts, StatusCode::CREATED)).await?;
-        Ok(format!("{USERS}/{}", person.as_str().unwrap_or_default()))
+        Ok(person.as_str().unwrap_or_default().to_owned())
     }
 }

@@ -2,19 +2,32 @@
 
 use super::groups::{GROUPS, Groups};
 use crate::load::{Ask, Call};
-use crate::scim::{by_id, listed, user_name};
+use crate::scim::{USERS, by_id, listed, user_name};
 use crate::world::encoded;
 
 /// People or groups that are asked for in turn.
-const IN_TURN: usize = 100;
+pub(super) const IN_TURN: usize = 100;
 
 /// A kind of request.
 pub(crate) struct Kind {
     pub(crate) name: &'static str,
+    /// Who asks, and where.
+    pub(crate) call: Call,
     /// In turn.
     pub(crate) asks: Vec<Ask>,
     /// What each answer holds.
     pub(crate) needle: &'static str,
+}
+
+impl Kind {
+    pub(super) fn new(name: &'static str, call: &Call, paths: Vec<String>, needle: &'static str) -> Self {
+        Self { name, call: call.clone(), asks: paths.into_iter().map(Ask::get).collect(), needle }
+    }
+}
+
+/// [`IN_TURN`] places among so many.
+pub(super) fn spread(count: usize) -> impl Iterator<Item = usize> {
+    (0..IN_TURN).map(move |at| at * count / IN_TURN)
 }
 
 fn filter(text: &str) -> String {
@@ -31,13 +44,12 @@ fn members(group: &str) -> String {
     filter(&format!("groups.value eq \"{group}\""))
 }
 
-/// Every kind, where there are so many people. What it finds is as long as with few people.
+/// Every kind, where there are so many people. What it finds is as long as with few people. `busy`: the id of whoever is in
+/// many groups.
 pub(crate) async fn kinds(call: &Call, users: usize, groups: &Groups, busy: &str) -> anyhow::Result<Vec<Kind>> {
     let total = "\"totalResults\":";
-    let kind =
-        |name, paths: Vec<String>, needle| Kind { name, asks: paths.into_iter().map(Ask::get).collect(), needle };
+    let kind = |name, paths: Vec<String>, needle| Kind::new(name, call, paths, needle);
     let one = |name, path: String| kind(name, vec![path], total);
-    let spread = |count: usize| (0..IN_TURN).map(move |at| at * count / IN_TURN);
     let names = || spread(users).map(user_name).map(|name| filter(&format!("userName eq \"{name}\""))).collect();
     let by_name = kind("`userName eq`", names(), "\"totalResults\":1");
     let ids = groups.ids.borrow().clone();
@@ -50,9 +62,14 @@ pub(crate) async fn kinds(call: &Call, users: usize, groups: &Groups, busy: &str
     let beginnings = ["r0000", "er0000", "ser0000", "user0000"];
     let hundred_found = beginnings.iter().flat_map(|text| (0..10).map(move |digit| search(&format!("{text}{digit}"))));
     Ok(vec![
-        Kind { name: "get by id", asks: by_id(call, &by_name.asks).await?, needle: "\"userName\":" },
+        Kind {
+            name: "get by id",
+            call: call.clone(),
+            asks: by_id(call, &by_name.asks).await?,
+            needle: "\"userName\":",
+        },
         by_name,
-        kind("somebody with 200 groups", vec![busy.to_owned()], "\"groups\":"),
+        kind("somebody with 200 groups", vec![format!("{USERS}/{busy}")], "\"groups\":"),
         one("first page", listed("")),
         one("page in the middle", listed(&format!("startIndex={}", users / 2))),
         kind("page by cursor", vec![listed("cursor=")], "\"nextCursor\":"),
