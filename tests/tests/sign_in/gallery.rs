@@ -19,7 +19,7 @@ const PATIENCE: Duration = Duration::from_secs(900);
 /// Pages that look another way with a parameter, or have none without.
 const WITH_PARAMETERS: [&str; 8] = [
     "/search?search=a",
-    "/try?client",
+    "/try?client=portal",
     "/people?choose=true",
     "/people?only=role",
     "/groups?below",
