@@ -154,6 +154,10 @@ for (const [name, address] of Object.entries(asked.console)) {
   await rut.goto(at(address));
   await look(rut, `console-${name}`);
 }
+await rut.goto(at(`/try?client=${asked.reader.id}`));
+await look(rut, 'console-try');
+await pressed(rut, 'main details.more > summary');
+await look(rut, 'console-try-tokens');
 // Questions, and what is said after a step.
 for (const [name, page, button] of [
   ['suspend', 'people-one', 'Suspend'],

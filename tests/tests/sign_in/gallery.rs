@@ -17,9 +17,8 @@ use crate::organisation::{Organisation, SSH_KEY, order};
 /// Some hundred pages, each looked at three times.
 const PATIENCE: Duration = Duration::from_secs(900);
 /// Pages that look another way with a parameter, or have none without.
-const WITH_PARAMETERS: [&str; 8] = [
+const WITH_PARAMETERS: [&str; 7] = [
     "/search?search=a",
-    "/try?client=portal",
     "/people?choose=true",
     "/people?only=role",
     "/groups?below",
