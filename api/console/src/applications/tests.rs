@@ -6,6 +6,7 @@ use woad_identity::role::{self, Holder, Role};
 use woad_identity::{Caller, ClientId};
 use woad_test_realm::{encoded, markup, secret};
 
+use super::kind::Kind;
 use crate::testing::{Answer, Browser, MIRA, Page, World, vo};
 
 const SKY: &str = "/applications/sky";
@@ -66,6 +67,29 @@ pub(super) async fn save(browser: &Browser<'_>, path: &str, page: &Answer, chang
     let kept = kept.iter().map(|(name, value)| (name.as_str(), value.as_str()));
     let all: Vec<(&str, &str)> = kept.chain(changes.iter().copied()).collect();
     browser.post(path.split('?').next().unwrap(), &all).await
+}
+
+#[test]
+fn grants_secret_and_addresses_tell_what_an_application_is() {
+    let world = World::new();
+    let (code, device) = ("authorization_code", "urn:ietf:params:oauth:grant-type:device_code");
+    let (site, own_computer) = ("https://sky.example/cb", "http://localhost:4242");
+    let cases = [
+        ("client_credentials", "client_secret_basic", site, Kind::Service),
+        (code, "client_secret_basic", site, Kind::Website),
+        (device, "client_secret_basic", site, Kind::Website),
+        (code, "none", site, Kind::Page),
+        (code, "none", own_computer, Kind::Program),
+        (device, "client_secret_basic", own_computer, Kind::Program),
+    ];
+    for (number, (grant, method, address, kind)) in cases.into_iter().enumerate() {
+        let id = format!("application-{number}");
+        let fields = json!({
+            "grant_types": [grant], "token_endpoint_auth_method": method, "redirect_uris": [address], "scope": "openid",
+        });
+        client(&world, &id, fields);
+        assert_eq!(Kind::of(&stored(&world, &id)).unwrap(), kind, "{grant}, {method}, {address}");
+    }
 }
 
 #[tokio::test]
