@@ -43,7 +43,15 @@ pub(super) const ROWS: &[Row] = &[
         name: "leader and followers die at ten kinds of moments",
         profile: Profile::Full,
         stage: Stage::Three,
-        play: Ok(|act| Box::pin(all(act))),
+        play: Ok(|act| Box::pin(moments(act, &ALL))),
+    },
+    // A row of its own: twenty deaths, some waited for in vain, take longer than one row may.
+    Row {
+        ids: &["F57"],
+        name: "the same ten, each at a node in the other role",
+        profile: Profile::Full,
+        stage: Stage::Three,
+        play: Ok(|act| Box::pin(turned(act))),
     },
     Row {
         ids: &["F01", "F02"],
@@ -67,8 +75,7 @@ async fn moments(act: &mut Act, moments: &[(&str, u32)]) -> Result<()> {
     Ok(())
 }
 
-async fn all(act: &mut Act) -> Result<()> {
-    moments(act, &ALL).await?;
+async fn turned(act: &mut Act) -> Result<()> {
     let mut turned = ALL;
     turned.rotate_left(1);
     moments(act, &turned).await
