@@ -43,22 +43,25 @@ async function faults(page) {
   return violations.map(({ id, nodes }) => `${id}: ${nodes.map((node) => node.html).join(' ')}`).join('; ');
 }
 
-/** Where axe looks: it sees each layout and all colours in two. In full it looks at the third, too. */
-const JUDGED = process.env.WOAD_FULL === '1' ? Object.keys(SIZES) : ['desk', 'dark'];
+/** In the gate a page is pictured and judged at one of these, in turn: the two have both layouts and all colours. */
+const IN_TURN = ['desk', 'dark'];
+let looks = 0;
 
 /** Looks at a page at each size. What is wrong with it is told by `closed`, so that one run finds the flaws of all pages. */
 export async function look(page, name) {
+  const judged = process.env.WOAD_FULL === '1' ? Object.keys(SIZES) : [IN_TURN[looks++ % IN_TURN.length]];
   for (const [size, viewport] of Object.entries(SIZES)) {
     await page.setViewportSize(viewport);
+    const wide = await page.evaluate('document.documentElement.scrollWidth');
+    if (wide > viewport.width) flaws.push(`${name} is ${wide} pixels wide (${size})`);
+    if (!judged.includes(size)) continue;
     const dark = size === 'dark';
     if (dark) await page.emulateMedia({ colorScheme: 'dark' });
     const path = join(asked.artifacts, `${name}-${size}.png`);
     await page.screenshot({ path, fullPage: true });
     screenshots.push(path);
-    const found = JUDGED.includes(size) ? await faults(page) : '';
+    const found = await faults(page);
     if (found !== '') flaws.push(`axe at ${name} (${size}): ${found}`);
-    const wide = await page.evaluate('document.documentElement.scrollWidth');
-    if (wide > viewport.width) flaws.push(`${name} is ${wide} pixels wide (${size})`);
     if (dark) await page.emulateMedia({ colorScheme: null });
   }
   await page.setViewportSize(SIZES.desk);

@@ -26,6 +26,12 @@ pub(crate) const START: Timestamp = Timestamp(1_700_000_000_000);
 pub(crate) const SECRET: &str =
     "AQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQEBAQ";
 
+/// So many cases of a property in the gate, and so many in `make test-full`.
+pub(crate) fn cases(gate: u32, full: u32) -> proptest::test_runner::Config {
+    let is_full = std::env::var_os("WOAD_FULL").is_some_and(|value| value == "1");
+    proptest::test_runner::Config::with_cases(if is_full { full } else { gate })
+}
+
 pub(crate) fn root() -> Caller {
     Caller::operator("root", None, "r1")
 }

@@ -12,7 +12,7 @@ pub(crate) struct Cli {
     /// Which rows are played.
     #[arg(long, value_enum, default_value = "quick")]
     pub(crate) profile: Profile,
-    /// Only these rows, by fault id, of either profile.
+    /// Only these rows, by fault id, of any profile.
     #[arg(long, value_delimiter = ',')]
     pub(crate) only: Vec<String>,
     /// Only the first, second, … of so many equal parts of the rows, so that labs can share the work.
@@ -37,10 +37,12 @@ fn part(text: &str) -> Result<(usize, usize), String> {
     parsed.filter(|(part, parts)| (1..=*parts).contains(part)).ok_or_else(|| "1/2 for example".to_owned())
 }
 
-/// A choice of rows.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+/// A choice of rows. Each has those before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub(crate) enum Profile {
-    /// Those that run with each change.
+    /// Those that run with each change: faults that no other test brings about.
+    Gate,
+    /// One row for each kind of fault. For damaged files, full disks, pauses and clocks the gate has tests without a workload.
     Quick,
     /// All.
     Full,

@@ -41,7 +41,11 @@ fn run(cli: &Cli) -> Result<ExitCode> {
     let rows = chosen(cli)?;
     if cli.list {
         for row in rows {
-            let profile = if row.profile == Profile::Quick { "quick" } else { "full" };
+            let profile = match row.profile {
+                Profile::Gate => "gate",
+                Profile::Quick => "quick",
+                Profile::Full => "full",
+            };
             report::say(&format!("{:<8} {profile:<6} {}", row.ids.join(" "), row.name));
         }
         return Ok(ExitCode::SUCCESS);
@@ -64,7 +68,7 @@ fn chosen(cli: &Cli) -> Result<Vec<&'static Row>> {
         ensure!(all.iter().any(|row| row.ids.contains(&id.as_str())), "no row {id}; see --list");
     }
     let wanted = |row: &&Row| match cli.only.as_slice() {
-        [] => cli.profile == Profile::Full || row.profile == Profile::Quick,
+        [] => row.profile <= cli.profile,
         only => only.iter().any(|id| row.ids.contains(&id.as_str())),
     };
     let mut rows: Vec<&'static Row> = all.into_iter().filter(wanted).collect();

@@ -29,10 +29,10 @@ fn the_same_seed_gives_the_same_trace_byte_for_byte() {
     }
 }
 
-/// `make chaos` runs five hundred.
+/// The first ten have every kind of fault, the rarest once. `make chaos` runs five hundred.
 #[test]
-fn thirty_seeds_pass_and_activate_every_kind_of_fault() {
-    let run = simulate(&["run", "--seeds", "1..=30", "--jobs", "2", "--ticks", "10000"]);
+fn fourteen_seeds_pass_and_activate_every_kind_of_fault() {
+    let run = simulate(&["run", "--seeds", "1..=14", "--jobs", "2", "--ticks", "10000"]);
     println!("{}", text(&run));
     assert!(run.status.success(), "{}", text(&run));
 }

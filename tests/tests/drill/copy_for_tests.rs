@@ -31,7 +31,7 @@ fn restore(world: &World, name: &str) -> Result<Command> {
 
 /// Whether it tells of somebody in the backup.
 fn telling(content: &[u8]) -> bool {
-    let holds = |word: &str| content.windows(word.len()).any(|window| window == word.as_bytes());
+    let holds = |word: &str| memchr::memmem::find(content, word.as_bytes()).is_some();
     ["anna", "carl", "example.org"].into_iter().any(holds)
 }
 

@@ -89,9 +89,11 @@ async fn story(mut hosts: Hosts) -> Result<()> {
     let status = hosts.host(HOSTS)?.run("woadctl cluster status")?;
     ensure!(status.contains("2 voters"), "{status}");
 
-    let again = play()?;
-    let said = String::from_utf8_lossy(&again.stdout);
-    ensure!(again.status.success() && said.matches("changed=0").count() == HOSTS, "{said}");
+    if woad_tests::sized(false, true) {
+        let again = play()?;
+        let said = String::from_utf8_lossy(&again.stdout);
+        ensure!(again.status.success() && said.matches("changed=0").count() == HOSTS, "{said}");
+    }
     Ok(())
 }
 

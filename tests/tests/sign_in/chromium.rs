@@ -79,7 +79,7 @@ async fn a_first_administrator_signs_in_consents_and_leaves_with_chromium() -> R
     });
     let saw = Foreign::node(&modules, "chromium.mjs").converse(&asked, &world.gate, PATIENCE).await?;
     let screenshots = saw["screenshots"].as_array().context("no screenshots")?;
-    ensure!(screenshots.len() >= 27, "{} screenshots", screenshots.len());
+    ensure!(screenshots.len() >= woad_tests::sized(9, 27), "{} screenshots", screenshots.len());
     println!("screenshots: {}", artifacts("chromium")?.display());
     world.finish().await
 }

@@ -144,7 +144,7 @@ async fn every_page_with_chromium() -> Result<()> {
         "console": console(&cluster, &realm, &organisation.administrator).await?,
         "administrator_link": administrator_link,
     });
-    Foreign::node(&modules, "gallery.mjs").converse(&asked, &gate, PATIENCE).await?;
+    Foreign::node(&modules, "gallery.mjs").env("WOAD_FULL", "1").converse(&asked, &gate, PATIENCE).await?;
     println!("screenshots: {}", artifacts("gallery")?.display());
     cluster.finish().await
 }

@@ -99,7 +99,7 @@ fn found<'a>(folder: &Path, traces: &[(&'a str, Vec<u8>)]) -> Result<BTreeSet<(&
     let mut found = BTreeSet::new();
     for (path, content) in &all {
         for (what, bytes) in traces {
-            if content.windows(bytes.len()).any(|part| part == bytes) {
+            if memchr::memmem::find(content, bytes).is_some() {
                 found.insert((*what, path.strip_prefix(folder)?.to_owned()));
             }
         }

@@ -76,7 +76,9 @@ async fn the_clients_of_grid_sites_are_served_at_a_follower() -> Result<()> {
     let mut world = World::new().await?;
     let leader = world.cluster.leader(&[0, 1, 2]).await?;
     let followers: Vec<u16> = (0..3).filter(|place| *place != leader).map(|place| world.ports[place]).collect();
-    accept(followers[0], sized(Checks::Few, Checks::All), &[], "at a follower").await?;
+    // Each client in Java is a process that ends before an optimising compiler pays.
+    let short_lived = [("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1")];
+    accept(followers[0], sized(Checks::Few, Checks::All), &short_lived, "at a follower").await?;
     if sized(false, true) {
         accept(followers[1], Checks::All, &[], "at the other follower").await?;
         let settings = tempfile::NamedTempFile::new()?;

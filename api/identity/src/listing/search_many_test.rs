@@ -145,7 +145,7 @@ fn check_pages(lists: &OfRealm, people: &People) -> Result<(), TestCaseError> {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(3))]
+    #![proptest_config(crate::testing::cases(1, 6))]
     #[test]
     fn searches_among_many_find_what_a_look_at_each_finds(
         rounds in proptest::collection::vec(

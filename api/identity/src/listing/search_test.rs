@@ -209,7 +209,7 @@ fn groups_are_found_by_a_part_of_their_full_name() {
 const NAME: &str = "[abAß ]{0,6}";
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(40))]
+    #![proptest_config(crate::testing::cases(12, 100))]
     #[test]
     fn a_search_finds_whom_a_look_at_every_record_finds(
         people in proptest::collection::vec((NAME, NAME, "[a-bA-B]{1,4}", NAME), 0..200),

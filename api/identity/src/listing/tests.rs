@@ -110,7 +110,7 @@ fn check_order(list: &List, by: Field, ids: &[Id]) {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(12))]
+    #![proptest_config(crate::testing::cases(3, 24))]
     #[test]
     fn lists_that_follow_are_those_that_are_made_anew(
         batches in proptest::collection::vec(

@@ -34,7 +34,7 @@ pub(super) const ROWS: &[Row] = &[
     Row {
         ids: &["F57"],
         name: "nodes die as they enter a flush, a write or a rename",
-        profile: Profile::Quick,
+        profile: Profile::Gate,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(moments(act, &SAMPLE))),
     },

@@ -19,7 +19,7 @@ const LOG: u64 = 48 * 1024;
 const GROWS: Duration = Duration::from_secs(20);
 /// How long a node may take to see that its store is not usable.
 const NOTICES: Duration = Duration::from_secs(15);
-/// Positions of the manifest that are tried with each change, and in full.
+/// Positions of the manifest that are tried in the quick profile, and in the full one.
 const FEW: u64 = 5;
 const MANY: u64 = 20;
 

@@ -19,7 +19,7 @@ pub(super) const ROWS: &[Row] = &[
     Row {
         ids: &["F01"],
         name: "a follower is killed and starts again",
-        // With each change one is killed all the same: "nodes die as they enter…", "everything a node had is lost".
+        // With each change one is killed all the same: "nodes die as they enter…".
         profile: Profile::Full,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(follower(act))),
@@ -27,7 +27,7 @@ pub(super) const ROWS: &[Row] = &[
     Row {
         ids: &["F02"],
         name: "the leader is killed in the middle of writes",
-        profile: Profile::Quick,
+        profile: Profile::Gate,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(leader(act))),
     },

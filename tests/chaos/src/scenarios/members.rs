@@ -21,7 +21,7 @@ pub(super) const ROWS: &[Row] = &[
     Row {
         ids: &["F41"],
         name: "rolling restart under load",
-        profile: Profile::Quick,
+        profile: Profile::Gate,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(rolling(act))),
     },

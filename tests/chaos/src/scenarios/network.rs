@@ -59,14 +59,14 @@ pub(super) const ROWS: &[Row] = &[
     Row {
         ids: &["F18"],
         name: "connections between nodes are killed five times a second",
-        profile: Profile::Quick,
+        profile: Profile::Gate,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(resets(act))),
     },
     Row {
         ids: &["F19", "F10"],
         name: "a follower hears nothing of the leader that it still reaches",
-        profile: Profile::Quick,
+        profile: Profile::Gate,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(lost_answers(act))),
     },

@@ -20,7 +20,7 @@ pub(super) const ROWS: &[Row] = &[
     Row {
         ids: &["F08"],
         name: "the leader is cut off from both others",
-        profile: Profile::Quick,
+        profile: Profile::Gate,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(leader(act))),
     },
@@ -34,7 +34,7 @@ pub(super) const ROWS: &[Row] = &[
     Row {
         ids: &["F10"],
         name: "the leader can send and not receive",
-        profile: Profile::Quick,
+        profile: Profile::Gate,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(deaf_leader(act))),
     },

@@ -13,7 +13,7 @@ use crate::world::Stage;
 pub(super) const ROWS: &[Row] = &[Row {
     ids: &["F59"],
     name: "a member proposes entries that are none",
-    profile: Profile::Quick,
+    profile: Profile::Gate,
     stage: Stage::Three,
     play: Ok(|act| Box::pin(poison(act))),
 }];

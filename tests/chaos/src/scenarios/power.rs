@@ -21,14 +21,14 @@ pub(super) const ROWS: &[Row] = &[
     Row {
         ids: &["F04"],
         name: "power cut of one node, then the node that led is killed",
-        profile: Profile::Quick,
+        profile: Profile::Gate,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(one(act))),
     },
     Row {
         ids: &["F05"],
         name: "power cut of all nodes at once",
-        profile: Profile::Quick,
+        profile: Profile::Gate,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(all(act))),
     },

@@ -27,7 +27,7 @@ fn no_service_that_reads_the_set_once_a_day_ever_refuses_a_token() {
     let world = World::new();
     world.client("robot", "openid", ClientPatch::default());
     let (mut known, mut signers, mut made_keys) = (Vec::new(), std::collections::BTreeSet::new(), 0);
-    // Tokens that are still good, with the hour in which they end.
+    // The keys of tokens that are still good, with the hour in which those end.
     let mut living: Vec<(u64, String)> = Vec::new();
     for hour in 0..540 * 24_u64 {
         world.pass(HOUR);
@@ -43,15 +43,15 @@ fn no_service_that_reads_the_set_once_a_day_ever_refuses_a_token() {
             living.retain(|(ends, _)| *ends > hour);
             let token = world.token("robot");
             signers.insert(kid(&token));
-            living.push((hour + 30 * 24, token));
+            living.push((hour + 30 * 24, kid(&token)));
         }
         // At any hour: what is issued now, and what was issued up to 30 days ago.
         if hour % 7 == 0 {
             let now = kid(&world.token("robot"));
             assert!(known.contains(&now), "hour {hour}: {now} is not among {known:?}");
         }
-        for (_, token) in &living {
-            assert!(known.contains(&kid(token)), "hour {hour}: {} is gone too early", kid(token));
+        for (_, signer) in &living {
+            assert!(known.contains(signer), "hour {hour}: {signer} is gone too early");
         }
     }
     assert_eq!((signers.len(), made_keys), (3, 3), "a key signs for half a year, and the fourth is published");
