@@ -95,7 +95,7 @@ def times(peer: str) -> Callable[[Row], str]:
     return ratio
 
 
-QUICK, LARGE, GRANTS = "performance.json", "performance-large.json", "performance-grants.json"
+QUICK, LARGE = "performance.json", "performance-large.json"
 ES256, RS256 = (f"tokens, {name}, one node on one core, 32 connections" for name in ("ES256", "RS256"))
 STORE = "store: transactions of 750 bytes, {} in flight, follower of three"
 # Where a figure comes from: the file, what its row is called, and how it is written.
@@ -114,7 +114,7 @@ FIGURES: dict[str, tuple[str, str, Callable[[Row], str]]] = {
     "ES256 beside oidc-provider": (QUICK, ES256, times("oidc-provider")),
     "RS256 beside oidc-provider": (QUICK, RS256, times("oidc-provider")),
     "beside voms-server": (
-        GRANTS,
+        QUICK,
         "VOMS attribute certificates, mutual TLS, one node on one core, 4 clients",
         times("Debian's voms-server"),
     ),

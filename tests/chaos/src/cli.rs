@@ -40,9 +40,9 @@ fn part(text: &str) -> Result<(usize, usize), String> {
 /// A choice of rows. Each has those before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, ValueEnum)]
 pub(crate) enum Profile {
-    /// Those that run with each change: faults that no other test brings about.
+    /// Those that run with each change: deaths, restarts, power cuts, network faults and entries that are none.
     Gate,
-    /// One row for each kind of fault. For damaged files, full disks, pauses and clocks the gate has tests without a workload.
+    /// Also damaged files, failing disks, a pause and a clock that jumps.
     Quick,
     /// All.
     Full,
