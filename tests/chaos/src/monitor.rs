@@ -1,5 +1,8 @@
-//! I13, as far as it shows from outside: terms never run back, a term has one leader, and no log is purged beyond its
-//! snapshot. Looks at every node ten times a second, whatever happens to it.
+//! I13, as far as it shows from outside: terms never run back, one leader of a term commits, and no log is purged beyond
+//! its snapshot. Looks at every node ten times a second, whatever happens to it.
+//!
+//! Two nodes may be elected in one term: openraft orders leaderships by term and node, and a voter may go over to the higher
+//! node as long as it has no entry of the lower one (`docs/adr/0017-simulation.md`). The lower one then never commits.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -17,7 +20,9 @@ const EVERY: Duration = Duration::from_millis(100);
 struct Seen {
     /// The highest term of each node, by its id.
     terms: BTreeMap<u64, u64>,
-    /// Who led each term.
+    /// By term and node: where its log ended when it was first seen to lead. That entry is its own.
+    elected: BTreeMap<(u64, u64), u64>,
+    /// Who committed an entry of their own in each term.
     leaders: BTreeMap<u64, u64>,
     found: Vec<Violation>,
 }
@@ -40,9 +45,13 @@ impl Seen {
         let leads =
             status.get("state").and_then(Value::as_str).is_some_and(|state| state.eq_ignore_ascii_case("leader"));
         if leads && figure("leader") == Some(node) {
-            let leader = self.leaders.entry(term).or_insert(node);
-            if *leader != node {
-                self.found.push(Violation::new("I13", format!("nodes {leader} and {node} both lead term {term}")));
+            let own_entry = *self.elected.entry((term, node)).or_insert(figure("last_log")?);
+            if figure("applied")? >= own_entry {
+                let leader = *self.leaders.entry(term).or_insert(node);
+                if leader != node {
+                    self.found
+                        .push(Violation::new("I13", format!("nodes {leader} and {node} both commit in term {term}")));
+                }
             }
         }
         let (purged, snapshot) = (figure("purged")?, figure("snapshot")?);
@@ -102,20 +111,28 @@ mod tests {
 
     use super::*;
 
-    fn found(statuses: &[(u64, u64, &str)]) -> usize {
+    /// Each status is of a node, with its term, its state and what it has applied of its ten entries.
+    fn found(statuses: &[(u64, u64, &str, u64)]) -> usize {
         let mut seen = Seen::default();
-        for (node, term, state) in statuses {
+        for (node, term, state, applied) in statuses {
             let status = json!({"node": node, "term": term, "state": state, "leader": node,
-                "purged": 1, "snapshot": 2});
+                "last_log": 10, "applied": applied, "purged": 1, "snapshot": 2});
             seen.look(&status);
         }
         seen.found.len()
     }
 
     #[test]
-    fn terms_that_run_back_and_two_leaders_of_a_term_are_seen() {
-        assert_eq!(found(&[(1, 1, "leader"), (2, 1, "follower"), (2, 2, "leader"), (1, 2, "follower")]), 0);
-        assert_eq!(found(&[(1, 2, "follower"), (1, 1, "follower")]), 1);
-        assert_eq!(found(&[(1, 1, "leader"), (2, 1, "leader")]), 1);
+    fn terms_that_run_back_and_two_leaders_that_commit_in_a_term_are_seen() {
+        let sound = [(1, 1, "leader", 10), (2, 1, "follower", 10), (2, 2, "leader", 10), (1, 2, "follower", 10)];
+        assert_eq!(found(&sound), 0);
+        assert_eq!(found(&[(1, 2, "follower", 10), (1, 1, "follower", 10)]), 1);
+        assert_eq!(found(&[(1, 1, "leader", 10), (2, 1, "leader", 10)]), 1);
+        assert_eq!(found(&[(1, 1, "leader", 9), (2, 1, "leader", 10), (1, 1, "leader", 10)]), 1);
+    }
+
+    #[test]
+    fn a_leader_that_is_overtaken_in_its_term_before_it_commits_is_no_violation() {
+        assert_eq!(found(&[(2, 9, "leader", 9), (3, 9, "leader", 10), (2, 9, "leader", 9)]), 0);
     }
 }
