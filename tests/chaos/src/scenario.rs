@@ -15,8 +15,8 @@ use crate::retire;
 use crate::verdict::{Must as _, Verdict};
 use crate::world::{Stage, World, released_program};
 
-/// No scenario takes that long unless something hangs.
-const LIMIT: Duration = Duration::from_secs(120);
+/// No scenario takes that long unless something hangs: the longest, ten deaths in a row, takes two minutes on a busy machine.
+const LIMIT: Duration = Duration::from_secs(300);
 
 const NO_RELEASED_PROGRAM: &str =
     "WOAD_RELEASED_PROGRAM names no program of the last release; make upgrade-check builds it";
