@@ -50,6 +50,8 @@ WIRE = "woad-wire"
 FIELDS = "woad-fields"
 # A realm in memory for the unit tests of protocols.
 TEST_REALM = "woad-test-realm"
+# Second factors in software, for any test.
+AUTHENTICATOR = "woad-test-authenticator"
 SIMULATION = "woad-simulation"
 # The store without protocols, for the bench.
 BENCH_STORE = "woad-bench-store"
@@ -59,7 +61,7 @@ OUTSIDE = {
     "woadctl": {TEXT_FILE, WIRE, FIELDS, BACKUP, ATTRIBUTE_CERTIFICATES, GRID_CERTIFICATES},
     "woad-tests": set(),
     "woad-benches": {"woad-tests"},
-    "woad-chaos": {"woad-tests"},
+    "woad-chaos": {"woad-tests", AUTHENTICATOR},
 }
 MAY_TEST_ANYTHING = {"woad-tests", "woad-benches"}
 
@@ -87,6 +89,7 @@ def allowed(name, folder, members):
         SIMULATION: {STORE, CORE},
         BENCH_STORE: {STORE, CORE},
         TEST_REALM: {IDENTITY, CORE},
+        AUTHENTICATOR: set(),
     }
     if name in fixed:
         return fixed[name]
@@ -105,6 +108,8 @@ def allowed(name, folder, members):
 
 def allowed_in_tests(name, folder, target):
     """Whether the crate `name` in `folder` may have `target` as a dev-dependency, whatever `allowed` says."""
+    if target == AUTHENTICATOR:
+        return True
     # Not for the domain: its tests would get a second copy of the domain with the realm.
     return name in MAY_TEST_ANYTHING or (target == TEST_REALM and folder.startswith("api/") and name != IDENTITY)
 

@@ -1,0 +1,54 @@
+//! The public keys of passkeys (RFC 9053, RFC 8230).
+
+use aws_lc_rs::signature::{
+    ECDSA_P256_SHA256_ASN1, ED25519, ParsedPublicKey, RSA_PKCS1_2048_8192_SHA256, RsaPublicKeyComponents,
+};
+use coset::cbor::Value;
+use coset::iana::{self, Algorithm, EllipticCurve};
+use coset::{CborSerializable as _, CoseKey, KeyType, Label, RegisteredLabelWithPrivate};
+
+/// The algorithms that passkeys may have, by their COSE numbers, the preferred one first. Windows Hello needs RS256.
+pub const ALGORITHMS: [i64; 3] = [Algorithm::ES256 as i64, Algorithm::EdDSA as i64, Algorithm::RS256 as i64];
+
+/// A key of one of these algorithms.
+pub(super) enum PublicKey {
+    Curve(ParsedPublicKey),
+    Rsa(RsaPublicKeyComponents<Vec<u8>>),
+}
+
+impl PublicKey {
+    /// `None`: it is no key, has another algorithm, or one that does not fit its type.
+    pub(super) fn parse(bytes: &[u8]) -> Option<Self> {
+        let key = CoseKey::from_slice(bytes).ok()?;
+        let (KeyType::Assigned(kind), Some(RegisteredLabelWithPrivate::Assigned(algorithm))) = (&key.kty, &key.alg)
+        else {
+            return None;
+        };
+        let value = |label| key.params.iter().find(|(known, _)| *known == Label::Int(label)).map(|(_, value)| value);
+        let bytes = |label| value(label)?.as_bytes().map(Vec::as_slice);
+        let is_on = |curve: EllipticCurve| value(-1) == Some(&Value::from(curve as i64));
+        match (kind, algorithm) {
+            (iana::KeyType::EC2, Algorithm::ES256) if is_on(EllipticCurve::P_256) => {
+                let point = [&[4], bytes(-2)?, bytes(-3)?].concat();
+                ParsedPublicKey::new(&ECDSA_P256_SHA256_ASN1, point).ok().map(Self::Curve)
+            }
+            (iana::KeyType::OKP, Algorithm::EdDSA) if is_on(EllipticCurve::Ed25519) => {
+                ParsedPublicKey::new(&ED25519, bytes(-2).filter(|point| point.len() == 32)?).ok().map(Self::Curve)
+            }
+            (iana::KeyType::RSA, Algorithm::RS256) => {
+                let (n, e) = (bytes(-1)?.to_vec(), bytes(-2)?.to_vec());
+                ((256..=1024).contains(&n.len()) && e == [1, 0, 1])
+                    .then_some(Self::Rsa(RsaPublicKeyComponents { n, e }))
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether it signed this message.
+    pub(super) fn signed(&self, message: &[u8], signature: &[u8]) -> bool {
+        match self {
+            Self::Curve(key) => key.verify_sig(message, signature).is_ok(),
+            Self::Rsa(key) => key.verify(&RSA_PKCS1_2048_8192_SHA256, message, signature).is_ok(),
+        }
+    }
+}

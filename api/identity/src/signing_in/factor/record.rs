@@ -1,0 +1,149 @@
+//! The stored record of a person's second factors.
+
+use std::fmt;
+
+use raft_store_core::{Abort, Level, Read, Table, TableId, Tx};
+
+use crate::ids::{RealmId, UserId};
+use crate::tables;
+
+/// All second factors of one person. It exists only while they have an app or a passkey.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+#[prost(skip_debug)]
+pub struct Factors {
+    /// Their authenticator app.
+    #[prost(message, optional, tag = "1")]
+    pub app: Option<App>,
+    /// Their passkeys, the oldest first.
+    #[prost(message, repeated, tag = "2")]
+    pub passkeys: Vec<Passkey>,
+    /// Keyed hashes of the recovery codes that are not used yet.
+    #[prost(bytes = "vec", repeated, tag = "3")]
+    pub recovery_codes: Vec<Vec<u8>>,
+}
+
+/// An authenticator app.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+#[prost(skip_debug)]
+pub struct App {
+    /// The seed that it shares with us, sealed.
+    #[prost(bytes = "vec", tag = "1")]
+    pub seed: Vec<u8>,
+    /// When it was added, cluster time in ms.
+    #[prost(uint64, tag = "2")]
+    pub created_ms: u64,
+    /// When a code of it was last accepted, cluster time in ms.
+    #[prost(uint64, tag = "3")]
+    pub used_ms: u64,
+    /// The time step of that code. No code of this or an earlier step is accepted.
+    #[prost(uint64, tag = "4")]
+    pub last_step: u64,
+    /// Wrong codes since any factor was last accepted.
+    #[prost(uint32, tag = "5")]
+    pub failures: u32,
+}
+
+/// A passkey or security key.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct Passkey {
+    /// The credential id.
+    #[prost(bytes = "vec", tag = "1")]
+    pub id: Vec<u8>,
+    /// Its public key, as a COSE key.
+    #[prost(bytes = "vec", tag = "2")]
+    pub key: Vec<u8>,
+    /// The host name that it was made for.
+    #[prost(string, tag = "3")]
+    pub rp_id: String,
+    /// What the person calls it; may be empty.
+    #[prost(string, tag = "4")]
+    pub label: String,
+    /// When it was added, cluster time in ms.
+    #[prost(uint64, tag = "5")]
+    pub created_ms: u64,
+    /// When it was last used, cluster time in ms; zero: never.
+    #[prost(uint64, tag = "6")]
+    pub used_ms: u64,
+    /// The signature counter that it last told; zero: it has none.
+    #[prost(uint32, tag = "7")]
+    pub counter: u32,
+    /// Whether it last said that it may be copied to other devices.
+    #[prost(bool, tag = "8")]
+    pub backup_eligible: bool,
+    /// Whether the person wants it to sign them in without a password.
+    #[prost(bool, tag = "9")]
+    pub signs_in_alone: bool,
+}
+
+impl fmt::Debug for Factors {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Factors").field("app", &self.app).field("passkeys", &self.passkeys).finish_non_exhaustive()
+    }
+}
+
+impl fmt::Debug for App {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("App").field("created_ms", &self.created_ms).finish_non_exhaustive()
+    }
+}
+
+impl Factors {
+    /// Whether the person has neither an app nor a passkey. Recovery codes alone are no factor.
+    #[must_use]
+    pub const fn is_empty(&self) -> bool {
+        self.app.is_none() && self.passkeys.is_empty()
+    }
+
+    /// Whether the same apps, passkeys and recovery codes open the account, however they were used.
+    pub(crate) fn opens_like(&self, other: &Self) -> bool {
+        let seed = |all: &Self| all.app.as_ref().map(|app| app.seed.clone());
+        seed(self) == seed(other)
+            && self.passkeys.iter().map(|one| &one.key).eq(other.passkeys.iter().map(|one| &one.key))
+            && self.recovery_codes == other.recovery_codes
+    }
+}
+
+/// Second factors by realm and user.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SecondFactors;
+
+impl Table for SecondFactors {
+    type Key = (RealmId, UserId);
+    type Row = Factors;
+    type Indexes = ();
+    type Sets = ();
+    const ID: TableId = tables::SECOND_FACTORS;
+    const NAME: &'static str = "second factors";
+    const SINCE: Level = Level::PEOPLE;
+}
+
+/// Whether people can have second factors: not before the upgrade is finalised, since nodes of 0.2 would not ask for them.
+#[must_use]
+pub fn are_available(read: &impl Read) -> bool {
+    read.level() >= SecondFactors::SINCE
+}
+
+/// A person's factors; an empty record if they have none.
+pub(crate) fn get(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Factors, Abort> {
+    if !are_available(read) {
+        return Ok(Factors::default());
+    }
+    Ok(read.get::<SecondFactors>(&(realm.clone(), user))?.map(|stored| stored.row).unwrap_or_default())
+}
+
+/// Writes them. With the last factor the record goes, and the recovery codes in it.
+pub(super) fn put(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, factors: Factors) -> Result<(), Abort> {
+    let at = (realm.clone(), user);
+    if factors.is_empty() {
+        tx.delete::<SecondFactors>(&at)?;
+    } else {
+        // Cannot fail with `Taken`: the table has no unique index.
+        let _ = tx.put::<SecondFactors>(at, factors)?;
+    }
+    Ok(())
+}
+
+/// Removes the factors of a user who is being deleted; returns how many rows that were.
+pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId) -> Result<usize, Abort> {
+    Ok(usize::from(are_available(tx) && tx.delete::<SecondFactors>(&(realm.clone(), user))?))
+}

@@ -1,0 +1,64 @@
+//! Recovery codes: each stands in for a second factor once.
+
+use std::fmt;
+
+use aws_lc_rs::hmac;
+use raft_store_core::{Abort, Read};
+use zeroize::Zeroizing;
+
+use crate::ids::{RealmId, UserId};
+use crate::realm::secrets::client_secret_key;
+
+/// Separates this use of the realm's key from any other.
+const PURPOSE: &[u8] = b"woad recovery codes v1";
+/// How many a person gets.
+const COUNT: usize = 10;
+/// Characters of one: 80 bits.
+pub(super) const LENGTH: usize = 16;
+/// Crockford's base32, which has no two characters that look alike.
+const ALPHABET: &[u8; 32] = b"0123456789abcdefghjkmnpqrstvwxyz";
+
+/// A fresh set, to be shown once. Can't be printed by accident.
+#[derive(Clone)]
+pub struct RecoveryCodes(Zeroizing<Vec<String>>);
+
+impl fmt::Debug for RecoveryCodes {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("RecoveryCodes")
+    }
+}
+
+impl RecoveryCodes {
+    /// From fresh random bytes.
+    #[must_use]
+    pub fn from_random(random: &[u8; COUNT * LENGTH]) -> Self {
+        let letter = |byte: &u8| ALPHABET.get(usize::from(byte % 32)).copied().map(char::from);
+        Self(Zeroizing::new(random.chunks(LENGTH).map(|bytes| bytes.iter().filter_map(letter).collect()).collect()))
+    }
+
+    /// The codes as people read them, in groups of four.
+    #[must_use]
+    pub fn reveal(&self) -> Vec<String> {
+        let grouped =
+            |code: &String| code.as_bytes().chunks(4).map(String::from_utf8_lossy).collect::<Vec<_>>().join("-");
+        self.0.iter().map(grouped).collect()
+    }
+
+    /// As they are stored.
+    pub(super) fn hashes(&self, read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<Vec<u8>>, Abort> {
+        self.0.iter().map(|code| hash(read, realm, user, code)).collect()
+    }
+}
+
+/// The stored form of a code in lower case, without hyphens. The key is sealed, so that a copy of the data gives nothing to try
+/// guesses against.
+pub(super) fn hash(read: &impl Read, realm: &RealmId, user: UserId, code: &str) -> Result<Vec<u8>, Abort> {
+    let meant = |c| match c {
+        'o' => '0',
+        'i' | 'l' => '1',
+        other => other,
+    };
+    let code: String = code.chars().map(meant).collect();
+    let key = hmac::Key::new(hmac::HMAC_SHA256, &client_secret_key(read, realm)?);
+    Ok(hmac::sign(&key, &[PURPOSE, &user.0, code.as_bytes()].concat()).as_ref().to_vec())
+}

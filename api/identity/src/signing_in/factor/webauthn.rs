@@ -1,0 +1,175 @@
+//! Checks what a browser sends for a passkey (Web Authentication, level 3, §7.1 and §7.2). Pure.
+//!
+//! No attestation is asked for, and none is looked at: any authenticator will do.
+
+use aws_lc_rs::digest::{SHA256, digest};
+use coset::cbor::{Value, de};
+use serde::Deserialize;
+
+use super::cose::PublicKey;
+use super::record::Passkey;
+use super::relying_party::RelyingParty;
+
+/// Longest credential id (§7.1).
+const MAX_ID: usize = 1023;
+/// Longest key: an RSA key of 8192 bits with its labels.
+const MAX_KEY: usize = 1100;
+/// Deepest nesting of CBOR: certificates of an attestation lie at the third level.
+const MAX_DEPTH: usize = 8;
+
+// The flags of authenticator data (§6.1).
+const USER_PRESENT: u8 = 0x01;
+const USER_VERIFIED: u8 = 0x04;
+const BACKUP_ELIGIBLE: u8 = 0x08;
+const HAS_CREDENTIAL: u8 = 0x40;
+
+/// A browser's answer when it has made a passkey.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Attestation {
+    /// `clientDataJSON`.
+    pub client_data: Vec<u8>,
+    /// `attestationObject`.
+    pub object: Vec<u8>,
+}
+
+/// A browser's answer when a passkey has signed a challenge.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Assertion {
+    /// The credential id.
+    pub id: Vec<u8>,
+    /// `clientDataJSON`.
+    pub client_data: Vec<u8>,
+    /// `authenticatorData`.
+    pub authenticator_data: Vec<u8>,
+    /// The signature over both.
+    pub signature: Vec<u8>,
+    /// `userHandle`: the id of the person whose passkey it is; empty: the authenticator does not keep it.
+    pub user: Vec<u8>,
+}
+
+/// Why such an answer is refused.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum PasskeyFault {
+    /// It can't be read, or answers another kind of request.
+    #[error("the answer is malformed")]
+    Malformed,
+    /// It was given to another site, or to our page inside another's.
+    #[error("the answer is for another origin or relying party")]
+    OtherSite,
+    /// Nobody touched the authenticator.
+    #[error("nobody was present")]
+    NotPresent,
+    /// The key has an algorithm that is not among [`ALGORITHMS`](super::ALGORITHMS).
+    #[error("the key is not supported")]
+    Key,
+    /// It is not signed by the passkey.
+    #[error("the signature is wrong")]
+    Signature,
+    /// The challenge is not one of ours for this browser, is too old, or was answered before.
+    #[error("the challenge is unknown, used or over")]
+    Challenge,
+    /// The person has no such passkey.
+    #[error("the passkey is unknown")]
+    Unknown,
+    /// It was to sign somebody in alone, but has not checked who they are, or was added only as a second factor.
+    #[error("the passkey is not enough by itself")]
+    NotAlone,
+}
+
+/// What a sound answer says.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Answered {
+    /// The challenge in base64url. The caller has to check it.
+    pub(super) challenge: String,
+    /// Whether the authenticator checked a PIN, a finger or a face.
+    pub(super) verified: bool,
+    pub(super) backup_eligible: bool,
+    pub(super) counter: u32,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct ClientData {
+    #[serde(rename = "type")]
+    kind: String,
+    challenge: String,
+    origin: String,
+    #[serde(default)]
+    cross_origin: bool,
+}
+
+/// Checks what both kinds of answer have. Also returns the flags, and the authenticator data behind the counter.
+fn common<'a>(
+    kind: &str,
+    (origin, rp_id): (&str, &str),
+    client_data: &[u8],
+    data: &'a [u8],
+) -> Result<(Answered, u8, &'a [u8]), PasskeyFault> {
+    let client: ClientData = serde_json::from_slice(client_data).map_err(|_| PasskeyFault::Malformed)?;
+    let (rp_hash, rest) = data.split_first_chunk::<32>().ok_or(PasskeyFault::Malformed)?;
+    let (&[flags, a, b, c, d], rest) = rest.split_first_chunk::<5>().ok_or(PasskeyFault::Malformed)?;
+    if client.kind != kind {
+        return Err(PasskeyFault::Malformed);
+    }
+    if client.origin != origin || client.cross_origin || rp_hash != digest(&SHA256, rp_id.as_bytes()).as_ref() {
+        return Err(PasskeyFault::OtherSite);
+    }
+    if flags & USER_PRESENT == 0 {
+        return Err(PasskeyFault::NotPresent);
+    }
+    let answered = Answered {
+        challenge: client.challenge,
+        verified: flags & USER_VERIFIED != 0,
+        backup_eligible: flags & BACKUP_ELIGIBLE != 0,
+        counter: u32::from_be_bytes([a, b, c, d]),
+    };
+    Ok((answered, flags, rest))
+}
+
+/// The first CBOR value in `bytes`, and the bytes that it takes.
+fn first_value(bytes: &[u8]) -> Option<(Value, &[u8])> {
+    let mut rest = bytes;
+    let value = de::from_reader_with_recursion_limit(&mut rest, MAX_DEPTH).ok()?;
+    Some((value, bytes.get(..bytes.len() - rest.len())?))
+}
+
+/// The id and the key behind the counter (§6.5.1). Extensions may follow them.
+fn credential(data: &[u8]) -> Option<(&[u8], &[u8])> {
+    let (_aaguid, rest) = data.split_first_chunk::<16>()?;
+    let (length, rest) = rest.split_first_chunk::<2>()?;
+    let (id, rest) = rest.split_at_checked(usize::from(u16::from_be_bytes(*length)))?;
+    let (_, key) = first_value(rest)?;
+    ((1..=MAX_ID).contains(&id.len()) && key.len() <= MAX_KEY).then_some((id, key))
+}
+
+impl Attestation {
+    /// The new passkey, with what the authenticator says of it.
+    pub(super) fn check(&self, party: &RelyingParty) -> Result<(Answered, Passkey), PasskeyFault> {
+        let (object, _) = first_value(&self.object).ok_or(PasskeyFault::Malformed)?;
+        let named = object.as_map().and_then(|all| all.iter().find(|(name, _)| name.as_text() == Some("authData")));
+        let data = named.and_then(|(_, data)| data.as_bytes()).ok_or(PasskeyFault::Malformed)?;
+        let (answered, flags, rest) = common("webauthn.create", (&party.origin, &party.id), &self.client_data, data)?;
+        let (id, key) = credential(rest).filter(|_| flags & HAS_CREDENTIAL != 0).ok_or(PasskeyFault::Malformed)?;
+        PublicKey::parse(key).ok_or(PasskeyFault::Key)?;
+        let passkey = Passkey {
+            id: id.to_vec(),
+            key: key.to_vec(),
+            rp_id: party.id.clone(),
+            counter: answered.counter,
+            backup_eligible: answered.backup_eligible,
+            ..Passkey::default()
+        };
+        Ok((answered, passkey))
+    }
+}
+
+impl Assertion {
+    /// What it says, if this passkey signed it.
+    pub(super) fn check(&self, party: &RelyingParty, passkey: &Passkey) -> Result<Answered, PasskeyFault> {
+        let site = (party.origin.as_str(), passkey.rp_id.as_str());
+        let (answered, ..) = common("webauthn.get", site, &self.client_data, &self.authenticator_data)?;
+        let key = PublicKey::parse(&passkey.key).ok_or(PasskeyFault::Key)?;
+        let message = [self.authenticator_data.as_slice(), digest(&SHA256, &self.client_data).as_ref()].concat();
+        if key.signed(&message, &self.signature) { Ok(answered) } else { Err(PasskeyFault::Signature) }
+    }
+}

@@ -1,0 +1,148 @@
+//! A passkey, with the browser that speaks for it.
+
+use aws_lc_rs::digest::{SHA256, digest};
+use aws_lc_rs::rand::{SystemRandom, fill};
+use aws_lc_rs::rsa::KeySize;
+use aws_lc_rs::signature::{
+    ECDSA_P256_SHA256_ASN1_SIGNING, EcdsaKeyPair, Ed25519KeyPair, KeyPair as _, RSA_PKCS1_SHA256, RsaKeyPair,
+};
+use base64::Engine as _;
+use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use coset::cbor::{Value, ser};
+use serde_json::json;
+
+/// What a passkey signs with.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Algorithm {
+    /// ES256.
+    Es256,
+    /// EdDSA.
+    EdDsa,
+    /// RS256.
+    Rs256,
+}
+
+#[derive(Debug)]
+enum Key {
+    Es256(EcdsaKeyPair),
+    EdDsa(Ed25519KeyPair),
+    Rs256(RsaKeyPair),
+}
+
+/// A passkey. Tests change its fields to see what becomes of its next answer.
+#[derive(Debug)]
+pub struct Passkey {
+    /// The page that the browser says it is at.
+    pub origin: String,
+    /// Whom the authenticator says it signs for.
+    pub rp_id: String,
+    /// The flags of its authenticator data.
+    pub flags: u8,
+    /// Its signature counter, which rises with each signature.
+    pub counter: u32,
+    /// Its credential id.
+    pub id: Vec<u8>,
+    /// Whose it is.
+    pub user: Vec<u8>,
+    key: Key,
+}
+
+fn cbor(value: &Value) -> Vec<u8> {
+    let mut bytes = Vec::new();
+    ser::into_writer(value, &mut bytes).unwrap();
+    bytes
+}
+
+impl Passkey {
+    /// Somebody touched it.
+    pub const PRESENT: u8 = 0x01;
+    /// It checked who that was.
+    pub const VERIFIED: u8 = 0x04;
+    /// It may be copied to other devices.
+    pub const BACKUP_ELIGIBLE: u8 = 0x08;
+
+    /// One that checks its person, in a browser at this origin.
+    #[must_use]
+    pub fn new(origin: &str, algorithm: Algorithm) -> Self {
+        let key = match algorithm {
+            Algorithm::Es256 => Key::Es256(EcdsaKeyPair::generate(&ECDSA_P256_SHA256_ASN1_SIGNING).unwrap()),
+            Algorithm::EdDsa => Key::EdDsa(Ed25519KeyPair::generate().unwrap()),
+            Algorithm::Rs256 => Key::Rs256(RsaKeyPair::generate(KeySize::Rsa2048).unwrap()),
+        };
+        let mut id = vec![0; 20];
+        fill(&mut id).unwrap();
+        let origin = origin.trim_end_matches('/').to_owned();
+        let rp_id = origin.split(':').nth(1).unwrap().trim_start_matches('/').to_owned();
+        Self { origin, rp_id, flags: Self::PRESENT | Self::VERIFIED, counter: 0, id, user: Vec::new(), key }
+    }
+
+    fn client_data(&self, kind: &str, challenge: &str) -> Vec<u8> {
+        json!({ "type": kind, "challenge": challenge, "origin": self.origin }).to_string().into_bytes()
+    }
+
+    fn data(&self, flags: u8) -> Vec<u8> {
+        [digest(&SHA256, self.rp_id.as_bytes()).as_ref(), &[flags], &self.counter.to_be_bytes()].concat()
+    }
+
+    /// Its public key, by the numbers of RFC 9053 and RFC 8230.
+    fn cose_key(&self) -> Vec<u8> {
+        let bytes = |some: &[u8]| Value::Bytes(some.to_vec());
+        let (kind, algorithm, rest) = match &self.key {
+            Key::Es256(key) => {
+                let point = key.public_key().as_ref();
+                (2, -7, vec![Value::from(1), bytes(&point[1..33]), bytes(&point[33..])])
+            }
+            Key::EdDsa(key) => (1, -8, vec![Value::from(6), bytes(key.public_key().as_ref())]),
+            Key::Rs256(key) => {
+                let (n, e) = (key.public_key().modulus(), key.public_key().exponent());
+                (3, -257, vec![bytes(n.big_endian_without_leading_zero()), bytes(e.big_endian_without_leading_zero())])
+            }
+        };
+        let head = [(1, Value::from(kind)), (3, Value::from(algorithm))];
+        let all = head.into_iter().chain([-1, -2, -3].into_iter().zip(rest));
+        cbor(&Value::Map(all.map(|(label, value)| (Value::from(label), value)).collect()))
+    }
+
+    /// `clientDataJSON` and `attestationObject` of its making.
+    #[must_use]
+    pub fn create(&self, challenge: &str) -> [Vec<u8>; 2] {
+        let length = u16::try_from(self.id.len()).unwrap().to_be_bytes();
+        let data = [&self.data(self.flags | 0x40)[..], &[0; 16], &length, &self.id, &self.cose_key()].concat();
+        let object = [("fmt", Value::from("none")), ("attStmt", Value::Map(Vec::new())), ("authData", data.into())];
+        let object = Value::Map(object.into_iter().map(|(name, value)| (Value::from(name), value)).collect());
+        [self.client_data("webauthn.create", challenge), cbor(&object)]
+    }
+
+    /// `clientDataJSON`, `authenticatorData` and the signature of its answer.
+    pub fn get(&mut self, challenge: &str) -> [Vec<u8>; 3] {
+        self.counter += 1;
+        let (client_data, data) = (self.client_data("webauthn.get", challenge), self.data(self.flags));
+        let message = [&data[..], digest(&SHA256, &client_data).as_ref()].concat();
+        let signature = match &self.key {
+            Key::Es256(key) => key.sign(&SystemRandom::new(), &message).unwrap().as_ref().to_vec(),
+            Key::EdDsa(key) => key.sign(&message).as_ref().to_vec(),
+            Key::Rs256(key) => {
+                let mut signature = vec![0; key.public_modulus_len()];
+                key.sign(&RSA_PKCS1_SHA256, &SystemRandom::new(), &message, &mut signature).unwrap();
+                signature
+            }
+        };
+        [client_data, data, signature]
+    }
+
+    /// The fields that the script of this page would add to its form.
+    pub fn answer(&mut self, html: &str) -> Vec<(&'static str, String)> {
+        let (_, rest) = html.split_once("data-passkey=\"").unwrap();
+        let options = rest.split_once('"').unwrap().0.replace("&#34;", "\"");
+        let options: serde_json::Value = serde_json::from_str(&options).unwrap();
+        let challenge = options["challenge"].as_str().unwrap();
+        let fields: Vec<_> = if let Some(user) = options["user"]["id"].as_str() {
+            self.user = BASE64_URL_SAFE_NO_PAD.decode(user).unwrap();
+            ["client_data", "attestation"].into_iter().zip(self.create(challenge)).collect()
+        } else {
+            let own = [("credential", self.id.clone()), ("user_handle", self.user.clone())];
+            ["client_data", "authenticator_data", "signature"].into_iter().zip(self.get(challenge)).chain(own).collect()
+        };
+        fields.into_iter().map(|(name, value)| (name, BASE64_URL_SAFE_NO_PAD.encode(value))).collect()
+    }
+}
