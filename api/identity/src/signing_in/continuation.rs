@@ -43,6 +43,10 @@ pub enum Kind {
     Outcome,
     /// An e-mail address that somebody wants to have, in the link that is mailed there.
     Address,
+    /// What a passkey signs.
+    Challenge,
+    /// The link in the mail that somebody opens before they add their first second factor.
+    FirstFactor,
 }
 
 impl Kind {
@@ -57,6 +61,8 @@ impl Kind {
             Self::Form => b"form",
             Self::Outcome => b"outcome",
             Self::Address => b"address",
+            Self::Challenge => b"challenge",
+            Self::FirstFactor => b"first factor",
         }
     }
 }
@@ -161,6 +167,8 @@ mod tests {
             Kind::Form,
             Kind::Outcome,
             Kind::Address,
+            Kind::Challenge,
+            Kind::FirstFactor,
         ] {
             assert_eq!(opened(&world, kind, &text), None, "{kind:?}");
         }

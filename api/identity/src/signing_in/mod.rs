@@ -2,6 +2,7 @@
 
 pub mod continuation;
 pub mod csrf;
+pub mod factor;
 pub mod link;
 pub mod logout;
 pub mod password;

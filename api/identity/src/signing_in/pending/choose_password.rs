@@ -3,7 +3,7 @@
 use raft_store_core::{Abort, Read, Revision, Tx, TxDecision};
 
 use super::live::{LivePending, NoPending, look};
-use super::record::{PendingSignIns, begin};
+use super::record::advance;
 use crate::access::{Allowed, Caller};
 use crate::ids::RealmId;
 use crate::obstacle::Obstacle;
@@ -56,7 +56,6 @@ pub fn choose_password(
     let user = pending.user.key.1;
     let caller = caller.as_user(user);
     password::change(tx, realm, user, &chosen.hash, &Allowed::proven(realm, &caller))?;
-    tx.delete::<PendingSignIns>(&(realm.clone(), *token))?;
-    begin(tx, realm, next, pending.record)?;
+    advance(tx, realm, (token, next), pending.record, &[])?;
     Ok(TxDecision::Commit(Ok(())))
 }

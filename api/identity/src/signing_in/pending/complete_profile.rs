@@ -3,7 +3,7 @@
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 
 use super::live::{LivePending, NoPending, look};
-use super::record::{PendingSignIns, begin};
+use super::record::advance;
 use crate::access::Caller;
 use crate::obstacle::Obstacle;
 use crate::opaque::TokenHash;
@@ -79,7 +79,6 @@ pub fn complete_profile(
         // Cannot happen: each value was checked, and none of them can be taken by somebody else.
         return refuse(NoPending.into());
     }
-    tx.delete::<PendingSignIns>(&(realm.key.clone(), *token))?;
-    begin(tx, &realm.key, next, pending.record)?;
+    advance(tx, &realm.key, (token, next), pending.record, &[])?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -2,12 +2,14 @@
 
 use raft_store_core::{Abort, Read, Revision, Stored};
 
-use super::record::{PendingSignIn, PendingSignIns};
+use super::record::{PendingSignIn, PendingSignIns, Purpose};
+use crate::factor::{self, Factors};
 use crate::ids::RealmId;
 use crate::obstacle::{self, Obstacle, Way};
 use crate::opaque::TokenHash;
 use crate::realm::RealmNotBefore;
 use crate::restore;
+use crate::session::{self, Amr};
 use crate::user::{self, UserNotBefore, Users};
 
 /// There is no such pending sign-in, or no longer. Callers are not told which.
@@ -24,6 +26,16 @@ pub struct LivePending {
     pub missing: Option<Obstacle>,
     /// Its record.
     pub record: PendingSignIn,
+}
+
+impl LivePending {
+    /// The person's second factors, so that they can be asked for one.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn factors(&self, read: &impl Read) -> Result<Factors, Abort> {
+        factor::get(read, &self.user.key.0, self.user.key.1)
+    }
 }
 
 /// The pending sign-in with this token. To decide anything by it, read linearizably or in the transaction.
@@ -47,7 +59,18 @@ pub fn look(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<Resu
     if obstacle::between(read, &user, Way::PendingSignIn)?.is_some() {
         return Ok(Err(NoPending));
     }
-    let first = record.evidence.first().ok_or_else(|| Abort::corrupt("pending sign-in"))?;
-    let missing = obstacle::between(read, &user, Way::of_proof(first.amr()?))?;
+    if let Some(session) = TokenHash::from_stored(&record.session)
+        && session::live(read, realm, &session)?.is_err()
+    {
+        return Ok(Err(NoPending));
+    }
+    let proved = record.methods()?;
+    let wants_one = match record.purpose()? {
+        Purpose::Session => false,
+        Purpose::SecondFactor => !Amr::are_two_factors(&proved),
+        Purpose::NewFactor => true,
+    };
+    // A factor that they have and have not shown is an obstacle, so it is asked for before another one can be added.
+    let missing = obstacle::after(read, &user, &proved)?.or(wants_one.then_some(Obstacle::FactorMissing));
     Ok(Ok(LivePending { user, missing, record }))
 }

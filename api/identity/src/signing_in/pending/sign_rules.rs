@@ -3,7 +3,7 @@
 use raft_store_core::{Tx, TxDecision};
 
 use super::live::{NoPending, look};
-use super::record::{PendingSignIns, begin};
+use super::record::advance;
 use crate::access::{Allowed, Caller};
 use crate::ids::RealmId;
 use crate::obstacle::Obstacle;
@@ -44,7 +44,6 @@ pub fn sign_rules(
     if let Err(error) = rules::accept(tx, pending.user, Some(shown), &Allowed::proven(realm, &caller))? {
         return refuse(error.into());
     }
-    tx.delete::<PendingSignIns>(&(realm.clone(), *token))?;
-    begin(tx, realm, next, pending.record)?;
+    advance(tx, realm, (token, next), pending.record, &[])?;
     Ok(TxDecision::Commit(Ok(())))
 }

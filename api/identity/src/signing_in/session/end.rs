@@ -87,6 +87,14 @@ pub fn end_all_access(
     Ok(TxDecision::Commit(counted))
 }
 
+/// Ends a person's sessions, all or all but one. What applications hold stays.
+pub(crate) fn end_others(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, but: Option<&TokenHash>) -> Result<(), Abort> {
+    for session in records(tx, realm, user)?.iter().filter(|session| Some(&session.key.1) != but) {
+        tx.delete::<Sessions>(&session.key)?;
+    }
+    Ok(())
+}
+
 /// Removes at most `limit` sessions of a user who is being deleted; returns how many.
 pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
     let all = records(tx, realm, user)?;

@@ -2,9 +2,9 @@
 
 use raft_store_core::{Abort, Read, Revision, Stored, Timestamp, Tx, TxDecision};
 
-use super::TOUCH_EVERY_MS;
 use super::list::SessionId;
 use super::record::{Amr, Session, Sessions};
+use super::{RECENT_MS, TOUCH_EVERY_MS};
 use crate::ids::RealmId;
 use crate::obstacle::{self, Obstacle, Way};
 use crate::opaque::TokenHash;
@@ -78,6 +78,18 @@ impl LiveSession {
     #[must_use]
     pub fn amr(&self) -> &[Amr] {
         &self.amr
+    }
+
+    /// Whether it rests on two factors.
+    #[must_use]
+    pub fn has_second_factor(&self) -> bool {
+        Amr::are_two_factors(&self.amr)
+    }
+
+    /// Whether the person proved who they are within [`RECENT_MS`].
+    #[must_use]
+    pub const fn is_recent(&self, now: Timestamp) -> bool {
+        now.0.saturating_sub(self.row.auth_time_ms) <= RECENT_MS
     }
 
     /// The revision of the state it was made from.

@@ -23,10 +23,12 @@ pub use live::{LiveSession, NoSession, live, touch, touch_is_due};
 pub use record::{Amr, Evidence, Session, Sessions, SessionsByUser, SessionsOfUser};
 pub use start::{MAX_SESSIONS, SessionSeed};
 
-pub(crate) use end::purge;
+pub(crate) use end::{end_others, purge};
 pub(crate) use start::begin;
 #[cfg(test)]
 pub(crate) use testing::start;
 
+/// For how long after a sign-in its session may change how its person signs in, in ms.
+pub const RECENT_MS: u64 = 15 * 60 * 1000;
 /// How often the use of a session is recorded, in ms: rarely enough that browsing causes few writes.
 pub const TOUCH_EVERY_MS: u64 = 5 * 60 * 1000;

@@ -14,10 +14,24 @@ pub enum Amr {
     /// By the key of a certificate. RFC 8176 calls a key that may be kept in software `swk`; whether this one is in
     /// hardware is not known.
     Certificate,
+    /// By the code of an authenticator app, or by a recovery code.
+    OneTimePassword,
+    /// By the key of a passkey: `pop`, proof of possession, since it may be in hardware or not.
+    Passkey,
+    /// By the PIN, finger or face that a passkey checked before it signed: `mfa`, since that makes it two factors in one.
+    UserVerified,
 }
 
 impl Amr {
-    const ALL: [Self; 2] = [Self::Password, Self::Certificate];
+    const ALL: [Self; 5] =
+        [Self::Password, Self::Certificate, Self::OneTimePassword, Self::Passkey, Self::UserVerified];
+
+    /// Whether these together are two factors.
+    #[must_use]
+    pub fn are_two_factors(methods: &[Self]) -> bool {
+        let has = |some: &[Self]| some.iter().any(|one| methods.contains(one));
+        has(&[Self::Password, Self::Certificate, Self::UserVerified]) && has(&[Self::OneTimePassword, Self::Passkey])
+    }
 
     /// As it stands in the `amr` claim.
     #[must_use]
@@ -25,6 +39,9 @@ impl Amr {
         match self {
             Self::Password => "pwd",
             Self::Certificate => "swk",
+            Self::OneTimePassword => "otp",
+            Self::Passkey => "pop",
+            Self::UserVerified => "mfa",
         }
     }
 
@@ -32,6 +49,9 @@ impl Amr {
         match self {
             Self::Password => 1,
             Self::Certificate => 2,
+            Self::OneTimePassword => 3,
+            Self::Passkey => 4,
+            Self::UserVerified => 5,
         }
     }
 

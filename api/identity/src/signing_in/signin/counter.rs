@@ -19,6 +19,8 @@ pub const SOURCE_FREE: u32 = 100;
 pub const SOURCE_FORGIVES_MS: u64 = 30_000;
 /// User codes of devices that one user enters wrongly before there is a delay. Networks have [`SOURCE_FREE`].
 pub const USER_CODES_FREE: u32 = 5;
+/// Wrong codes of a second factor before there is a delay.
+pub const CODES_FREE: u32 = 5;
 /// The first delay, in ms. Each further attempt doubles it.
 pub(super) const FIRST_DELAY_MS: u64 = 1_000;
 /// The longest delay, in ms: nobody is locked out for good.
@@ -42,6 +44,8 @@ pub(crate) enum Kind {
     UserCodes,
     /// The same by network.
     UserCodesOfSource,
+    /// Codes of a person's second factors.
+    Codes,
 }
 
 impl Kind {
@@ -58,6 +62,7 @@ impl Kind {
             Self::Source => "network",
             Self::UserCodes => "user codes",
             Self::UserCodesOfSource => "user codes of a network",
+            Self::Codes => "second factor",
         }
     }
 
@@ -68,6 +73,7 @@ impl Kind {
             Self::Account => ACCOUNT_FREE,
             Self::Source | Self::UserCodesOfSource => SOURCE_FREE,
             Self::UserCodes => USER_CODES_FREE,
+            Self::Codes => CODES_FREE,
         }
     }
 

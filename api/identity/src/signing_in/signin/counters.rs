@@ -143,7 +143,7 @@ impl Counter {
         if self.row.count == 0 { self.clear(tx) } else { self.save(tx) }
     }
 
-    fn clear(&self, tx: &mut Tx<'_>) -> Result<(), Abort> {
+    pub(crate) fn clear(&self, tx: &mut Tx<'_>) -> Result<(), Abort> {
         tx.delete::<LoginAttempts>(&self.key)?;
         Ok(())
     }
@@ -169,7 +169,7 @@ pub(super) fn settle(tx: &mut Tx<'_>, attempt: &Attempt) -> Result<(), Abort> {
     for mut counter in of(tx, attempt)? {
         match counter.kind {
             Kind::Device | Kind::Pair => counter.clear(tx)?,
-            Kind::Account | Kind::Source | Kind::UserCodes | Kind::UserCodesOfSource => {
+            Kind::Account | Kind::Source | Kind::UserCodes | Kind::UserCodesOfSource | Kind::Codes => {
                 counter.take_back(tx, attempt)?;
             }
         }

@@ -119,6 +119,10 @@ fn begin_session(
     let mut changes = Map::new();
     changes.insert("session".into(), session.id().to_string().into());
     changes.insert("amr".into(), names(session.amr()));
+    // At a first sign-in every browser is new.
+    if arrived.device.is_none() && before.is_some() {
+        changes.insert("new_browser".into(), true.into());
+    }
     if let Some(certificate) = arrived.certificate {
         let names = json!({ "subject": certificate.subject.as_str(), "issuer": certificate.issuer.as_str() });
         changes.insert("certificate".into(), names);

@@ -3,6 +3,7 @@
 use prost::Message;
 
 use super::{LastLogin, LoginAttempt};
+use crate::factor::{App, Factors, Passkey};
 use crate::golden::{compare, hex};
 use crate::link::OneTimeLink;
 use crate::pending::PendingSignIn;
@@ -32,11 +33,30 @@ fn bytes_of_each_record() {
         ends_ms: 1,
         evidence: vec![Evidence { method: 1, at_ms: 2 }],
         going: "continuation".into(),
+        ..PendingSignIn::default()
+    };
+    let step_up = PendingSignIn { purpose: 2, session: vec![3; 32], mail_opened: true, ..pending.clone() };
+    let factors = Factors {
+        app: Some(App { seed: vec![1], created_ms: 2, used_ms: 3, last_step: 4, failures: 5 }),
+        passkeys: vec![Passkey {
+            id: vec![1],
+            key: vec![2],
+            rp_id: "vo.example.org".into(),
+            label: "laptop".into(),
+            created_ms: 5,
+            used_ms: 6,
+            counter: 7,
+            backup_eligible: true,
+            signs_in_alone: true,
+        }],
+        recovery_codes: vec![vec![9; 32]],
     };
     let records = [
         ("session", usual.encode_to_vec()),
         ("session after several steps", session.encode_to_vec()),
         ("pending sign-in", pending.encode_to_vec()),
+        ("step-up", step_up.encode_to_vec()),
+        ("second factors", factors.encode_to_vec()),
         ("login attempt", attempt.encode_to_vec()),
         ("one-time link", link.encode_to_vec()),
         ("last login", LastLogin { at_ms: 1 }.encode_to_vec()),

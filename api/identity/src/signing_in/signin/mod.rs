@@ -1,4 +1,4 @@
-//! Signing in with a password, or [with a certificate](with_certificate).
+//! Signing in with a password, [a certificate](with_certificate) or [a passkey](with_passkey).
 //!
 //! [`begin()`] counts the attempt, or refuses it, before the password is verified, so that parallel guesses at all
 //! replicas are all counted. Then the caller verifies the password against [`Attempt::hash`], and [`complete()`] begins
@@ -14,6 +14,7 @@ mod counters;
 mod device;
 mod enter;
 pub(crate) mod last_login;
+mod passkey;
 
 #[cfg(test)]
 mod certificate_test;
@@ -31,13 +32,14 @@ pub use certificate::{CertificateRefused, owner_of_certificate, takes_certificat
 pub use change_password::{PasswordNotChanged, change_password};
 pub use complete::{Proof, SignInRefused, complete};
 pub use counter::{
-    ACCOUNT_FREE, ACCOUNT_FRESH, DEVICE_FREE, LONGEST_DELAY_MS, PAIR_FREE, REMEMBERED_MS, SOURCE_FORGIVES_MS,
-    SOURCE_FREE, USER_CODES_FREE,
+    ACCOUNT_FREE, ACCOUNT_FRESH, CODES_FREE, DEVICE_FREE, LONGEST_DELAY_MS, PAIR_FREE, REMEMBERED_MS,
+    SOURCE_FORGIVES_MS, SOURCE_FREE, USER_CODES_FREE,
 };
 pub use counters::{LoginAttempt, LoginAttempts, withdraw};
 pub use device::{DEVICE_REMEMBERED, DeviceToken};
 pub use enter::{NewSession, Progress, SignedIn};
 pub use last_login::{LastLogin, LastLogins};
+pub use passkey::{PasskeyRefused, with_passkey};
 
 pub(crate) use certificate::owner;
 pub(crate) use complete::{Proved, prove};

@@ -17,6 +17,10 @@ pub(super) struct AskedClaims {
     pub(super) subject: Option<String>,
     /// Whether `auth_time` is wanted.
     pub(super) auth_time: bool,
+    /// The values of `acr` that are wanted, the preferred one first.
+    pub(super) acr: Vec<String>,
+    /// Whether no other will do (§5.5.1.1).
+    pub(super) acr_essential: bool,
     /// The scopes that bring the claims, often with others.
     pub(super) scopes: ScopeList,
     /// The scopes that bring as little beside the claims as possible.
@@ -54,7 +58,11 @@ impl AskedClaims {
         let subject = [&id_token, &userinfo].into_iter().find_map(|claims| claims.get("sub")?.get("value")?.as_str());
         let claims = || id_token.keys().chain(userinfo.keys());
         let whole = |claim: &String| Scope::parse(scope_of(claim)?).ok();
+        let acr = |member: &str| id_token.get("acr")?.get(member);
+        let values = acr("value").into_iter().chain(acr("values").and_then(Value::as_array).into_iter().flatten());
         Some(Self {
+            acr: values.filter_map(Value::as_str).map(str::to_owned).collect(),
+            acr_essential: acr("essential") == Some(&Value::Bool(true)),
             subject: subject.map(str::to_owned),
             auth_time: id_token.contains_key("auth_time"),
             scopes: claims().filter_map(whole).collect(),

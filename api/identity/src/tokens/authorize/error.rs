@@ -86,6 +86,12 @@ pub enum AuthorizeError {
     /// The person has to sign the realm's rules of use, and `prompt=none` shows them no page.
     #[error("the rules of use have to be signed")]
     RulesUnsigned,
+    /// The session lacks a second factor, and `prompt=none` shows no page that asks for it.
+    #[error("a second factor is required")]
+    SecondFactor,
+    /// The request insists on an `acr` that the sign-in does not have.
+    #[error("the sign-in does not have the authentication context class that is essential")]
+    UnmetAcr,
     /// A profile that is not served, a token that would be too large.
     #[error("{0}")]
     Refused(String),
@@ -109,7 +115,8 @@ impl AuthorizeError {
             Self::Denied => "access_denied",
             Self::LoginRequired | Self::OtherPerson => "login_required",
             Self::ConsentRequired => "consent_required",
-            Self::RulesUnsigned => "interaction_required",
+            Self::RulesUnsigned | Self::SecondFactor => "interaction_required",
+            Self::UnmetAcr => "unmet_authentication_requirements",
         }
     }
 }
@@ -122,6 +129,7 @@ impl From<IssueRefused> for AuthorizeError {
             IssueRefused::Scope(_) => Self::Scope(text),
             IssueRefused::Stopped(Stopped { by: Obstacle::RulesUnsigned, .. }) => Self::RulesUnsigned,
             IssueRefused::UserGone | IssueRefused::Stopped(_) => Self::Denied,
+            IssueRefused::SecondFactor => Self::SecondFactor,
             IssueRefused::TooLarge => Self::Refused(text),
         }
     }

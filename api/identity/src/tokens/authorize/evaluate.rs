@@ -8,13 +8,13 @@ use super::redirect::{RedirectUrl, is_own_scheme};
 use super::request::AuthorizationRequest;
 use super::target::{Target, client_and_target};
 use crate::client::{AuthMethod, Client, Clients, CodeChallengeMethod, GrantType, ResponseType};
-use crate::consent;
 use crate::grant::Grant;
 use crate::ids::UserId;
 use crate::realm::{Realm, Realms};
 use crate::scope::{ScopeList, offer};
-use crate::session::LiveSession;
+use crate::session::{Acr, LiveSession};
 use crate::token::{self, IssueRefused, Preview};
+use crate::{consent, factor};
 
 /// What comes next.
 #[derive(Clone, Debug)]
@@ -30,6 +30,8 @@ pub enum Evaluation {
     },
     /// The person must sign in.
     Login(Box<LoginAsk>),
+    /// The person is signed in, and must show a second factor, or add one.
+    SecondFactor,
     /// The person is signed in, and must sign the realm's rules of use.
     Rules,
     /// The person must be asked.
@@ -165,6 +167,11 @@ pub(super) fn evaluate_with(
             Evaluation::Login(Box::new(LoginAsk { client, hint, ui_locales: request.ui_locales().map(str::to_owned) }))
         });
     };
+    match check_level(read, &realm.row, &client.row, session, request)? {
+        Ok(()) => {}
+        Err(AuthorizeError::SecondFactor) if !silent => return Ok(Evaluation::SecondFactor),
+        Err(error) => return Ok(target.error(error)),
+    }
     let user = session.user().key.1;
     let scopes = match grantable(read, realm, &client, user, GrantType::AuthorizationCode, request)? {
         Ok(scopes) => scopes,
@@ -217,6 +224,28 @@ fn check_client(
         return Ok(Err(AuthorizeError::ChallengeMissing));
     }
     Ok(check_scopes(realm, row, request)?.map_err(AuthorizeError::from))
+}
+
+/// Whether a session rests on enough for the client, the request and the realm's rules as they are now. A request can only ask for
+/// more than the other two: anybody can change it in the browser's address.
+pub(crate) fn check_level(
+    read: &impl Read,
+    realm: &Realm,
+    client: &Client,
+    session: &LiveSession,
+    request: &AuthorizationRequest,
+) -> Result<Result<(), AuthorizeError>, Abort> {
+    let person = session.user();
+    if !session.has_second_factor()
+        && factor::are_available(read)
+        && (client.require_second_factor
+            || request.wants_second_factor()
+            || !factor::get(read, &person.key.0, person.key.1)?.is_empty()
+            || factor::is_required(read, realm, person)?)
+    {
+        return Ok(Err(AuthorizeError::SecondFactor));
+    }
+    Ok(if request.accepts(Acr::of(session.amr())) { Ok(()) } else { Err(AuthorizeError::UnmetAcr) })
 }
 
 /// Refuses what nobody could be granted, before anybody signs in for it.

@@ -25,7 +25,7 @@ use std::time::Duration;
 pub use approve::{Approval, CodeSeed, Consented, approve, deny};
 pub use error::{AuthorizeError, PageFault, RedirectFault, RequestFault};
 pub use evaluate::{Arrival, ConsentAsk, Evaluation, Granted, LoginAsk, destination, evaluate, refused};
-pub(crate) use evaluate::{check_scopes, counts, grantable};
+pub(crate) use evaluate::{check_level, check_scopes, counts, grantable};
 pub use prompt::{Prompt, Prompts};
 pub use redirect::RedirectUrl;
 pub(crate) use redirect::registered;

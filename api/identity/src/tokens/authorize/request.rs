@@ -12,6 +12,7 @@ use crate::ids::ClientId;
 use crate::keys::KeyCache;
 use crate::realm::Realms;
 use crate::scope::{Held, ScopeList};
+use crate::session::Acr;
 use crate::token;
 
 /// Bytes of a request that travels on: in base64, with its proof, it fits a URL.
@@ -71,6 +72,12 @@ struct Fields {
     /// Scopes that bring as little beside these claims as possible.
     #[prost(string, tag = "20")]
     least_claim_scopes: String,
+    /// Whether the class that it prefers, of those that there are, takes a second factor.
+    #[prost(bool, tag = "21")]
+    second_factor: bool,
+    /// The classes of which the sign-in must have one; empty: any.
+    #[prost(string, repeated, tag = "22")]
+    essential_acr: Vec<String>,
 }
 
 impl std::fmt::Debug for AuthorizationRequest {
@@ -150,13 +157,19 @@ impl Fields {
         if parameters.get("display").is_some_and(|display| !DISPLAYS.contains(&display)) {
             return Err(bad("display", "unknown value"));
         }
+        let mut preferred = parameters.get("acr_values").unwrap_or_default().split(' ').find_map(Acr::by_name);
         if let Some(claims) = parameters.get("claims") {
             let asked = AskedClaims::parse(claims).ok_or(bad("claims", "not a claims request"))?;
             self.subject = asked.subject;
             self.auth_time_asked = asked.auth_time;
             self.claim_scopes = asked.scopes.to_string();
             self.least_claim_scopes = asked.least.to_string();
+            preferred = asked.acr.iter().find_map(|name| Acr::by_name(name)).or(preferred);
+            if asked.acr_essential {
+                self.essential_acr = asked.acr;
+            }
         }
+        self.second_factor = preferred == Some(Acr::MultiFactor);
         self.login_hint = hint(parameters, "login_hint");
         self.ui_locales = hint(parameters, "ui_locales");
         if self.encoded_len() > MAX_REQUEST {
@@ -296,6 +309,16 @@ impl AuthorizationRequest {
 
     pub(super) const fn max_age(&self) -> Option<u32> {
         self.0.max_age
+    }
+
+    pub(super) const fn wants_second_factor(&self) -> bool {
+        self.0.second_factor
+    }
+
+    /// Whether a sign-in of this class will do.
+    pub(super) fn accepts(&self, acr: Option<Acr>) -> bool {
+        let essential = &self.0.essential_acr;
+        essential.is_empty() || acr.is_some_and(|acr| essential.iter().any(|name| name == acr.name()))
     }
 
     pub(super) fn subject(&self) -> Option<&str> {

@@ -171,6 +171,7 @@ impl Flow {
             }
             Evaluation::Refused(fault) => format!("page: {fault}"),
             Evaluation::Login(_) => "login".to_owned(),
+            Evaluation::SecondFactor => "second factor".to_owned(),
             Evaluation::Rules => "rules".to_owned(),
             Evaluation::Consent(_) => "consent".to_owned(),
             Evaluation::Grant(_) => "grant".to_owned(),

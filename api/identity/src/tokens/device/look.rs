@@ -111,6 +111,9 @@ pub(super) fn ask(
     if !authorize::counts(read, &client.row, session, &arrival) {
         return Ok(Err(NotAsked::SignIn));
     }
+    if let Err(error) = authorize::check_level(read, &realm.row, &client.row, session, &request)? {
+        return Ok(Err(NotAsked::Refused(error)));
+    }
     let user = session.user().key.1;
     let scopes = authorize::grantable(read, realm, &client, user, GrantType::DeviceCode, &request)?;
     Ok(scopes.map_err(NotAsked::Refused).map(|scopes| DeviceAsk {

@@ -113,6 +113,9 @@ pub enum IssueRefused {
     /// Something stops the person.
     #[error(transparent)]
     Stopped(#[from] Stopped),
+    /// The client requires a second factor, and the person gave the grant without one.
+    #[error("this client requires a second factor: sign in again with a browser")]
+    SecondFactor,
     /// The scopes.
     #[error(transparent)]
     Scope(#[from] ScopeRefused),
@@ -317,11 +320,15 @@ pub(super) fn decide_on(
         Ok(scopes) => scopes,
         Err(refused) => return Ok(Err(refused)),
     };
+    let signed_in = judged.person.map(|person| ask.subject.signed_in(person));
+    if client.require_second_factor && signed_in.as_ref().is_some_and(|by| !Amr::are_two_factors(&by.amr)) {
+        return Ok(Err(IssueRefused::SecondFactor));
+    }
     let nbf = judged.profile.has_nbf(settings.include_nbf);
     Ok(Ok(Permit {
         issuer: settings.issuer.clone(),
         client: ask.client.key.1.clone(),
-        signed_in: judged.person.map(|person| ask.subject.signed_in(person)),
+        signed_in,
         grant: ask.subject.grant(),
         exchanged: exchanged.cloned(),
         groups: ask.subject.groups().cloned(),

@@ -1,0 +1,62 @@
+//! From a session back to a pending sign-in: an application wants a second factor, or its person wants to add one.
+
+use raft_store_core::{Read as _, Tx, TxDecision};
+
+use super::live::look;
+use super::record::{PendingSignIn, Purpose, begin};
+use crate::ids::RealmId;
+use crate::obstacle::Obstacle;
+use crate::opaque::TokenHash;
+use crate::{Decided, factor, refuse, session};
+
+/// Why no sign-in was begun.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum NoStepUp {
+    /// The session has ended, or is too old to add a factor.
+    #[error("the person has to sign in again")]
+    SignInAgain,
+    /// The session rests on a second factor already.
+    #[error("nothing is missing")]
+    Nothing,
+    /// Nodes of the release before would not ask for a factor.
+    #[error("the cluster's upgrade is not finalised")]
+    TooEarly,
+}
+
+/// Begins a pending sign-in with what a session has proved, under the hash of a fresh token, and says what it waits for. It lasts
+/// no longer than the session, which it replaces in the end.
+///
+/// # Errors
+/// Inner: see [`NoStepUp`].
+pub fn step_up(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    session: &TokenHash,
+    (purpose, going): (Purpose, &str),
+    token: TokenHash,
+) -> Decided<Obstacle, NoStepUp> {
+    if !factor::are_available(tx) {
+        return refuse(NoStepUp::TooEarly);
+    }
+    let Ok(live) = session::live(tx, realm, session)? else { return refuse(NoStepUp::SignInAgain) };
+    let user = live.user().key.1;
+    if purpose != Purpose::NewFactor && live.has_second_factor() {
+        return refuse(NoStepUp::Nothing);
+    }
+    // A browser that was left open must not be enough to add a factor.
+    let adds = purpose == Purpose::NewFactor || factor::get(tx, realm, user)?.is_empty();
+    if adds && !live.is_recent(tx.now()) {
+        return refuse(NoStepUp::SignInAgain);
+    }
+    let row = PendingSignIn {
+        user: user.0.to_vec(),
+        evidence: live.record().evidence(),
+        going: going.to_owned(),
+        purpose: purpose.stored(),
+        session: session.as_bytes().to_vec(),
+        ..PendingSignIn::default()
+    };
+    begin(tx, realm, token, row)?;
+    let missing = look(tx, realm, &token)?.ok().and_then(|pending| pending.missing);
+    Ok(TxDecision::Commit(missing.ok_or(NoStepUp::SignInAgain)))
+}
