@@ -6,9 +6,9 @@ use raft_store_core::{Abort, Declared, IndexId, MarkerId, SetId, Table, TableId,
 use crate::erasure::Search;
 use crate::ids::{RealmId, UserId};
 use crate::{
-    audit, client, code, consent, device, ending, erasure, exchange, figures, group, group_request, invitation, keys,
-    last_use, letter_text, link, mail_count, outbox, password, pending, policy, realm, realm_scope, refresh, refusal,
-    registration, restore, role, rules, session, settings, signin, token, user, voms,
+    audit, client, code, consent, device, ending, erasure, exchange, factor, figures, group, group_request, invitation,
+    keys, last_use, letter_text, link, mail_count, outbox, password, pending, policy, realm, realm_scope, refresh,
+    refusal, registration, restore, role, rules, session, settings, signin, token, user, voms,
 };
 
 /// What a table holds of people, and what becomes of it when one of them is deleted.
@@ -128,6 +128,9 @@ tables! {
     156 EVENT_REMAINS: audit::EventRemains => Nobody,
     157 DAILY_FIGURES: figures::DailyFigures => Nobody,
     143 GIVEN_ROLES: role::GivenRoles => Removed(1, |tx, realm, user, _| role::purge(tx, realm, user)),
+    158 SECOND_FACTORS: factor::SecondFactors => Removed(1, |tx, realm, user, _| factor::purge(tx, realm, user)),
+    159 NEW_APPS: factor::NewApps => Ending,
+    160 USED_CHALLENGES: factor::UsedChallenges => Nobody,
 }
 
 /// Indexes that came to tables with records.

@@ -103,6 +103,11 @@ macro_rules! client_fields {
             #[stored(bool, tag = "76", since = 3, limits = any)]
             approved_for_everybody: bool,
 
+            /// Whether it gets tokens only about people who signed in with a second factor.
+            #[shown(label = "requires a second factor", option = "require-second-factor", value = Switch)]
+            #[stored(bool, tag = "77", since = 3, limits = any)]
+            require_second_factor: bool,
+
             /// Whether it may introspect tokens.
             #[shown(label = "may introspect", option = "allow-introspection", value = Switch)]
             #[stored(bool, tag = "20", since = 1, limits = any)]

@@ -188,6 +188,16 @@ macro_rules! realm_settings {
             #[stored(string, tag = "43", since = 3, limits = groups(10), right = Administer)]
             default_groups: String = String::new(),
 
+            /// Who has to have a second factor: nobody, administrators, roles (everybody who has one) or everybody.
+            #[shown(label = "second factor required of", option = "second-factor-for", value = Text("WHOM"))]
+            #[stored(int32, tag = "55", since = 3, limits = any, right = Administer)]
+            second_factor_for: SecondFactorFor = SecondFactorFor::Nobody,
+
+            /// Groups whose members have to have one as well, between commas. They are kept by id, so that a new name changes nothing.
+            #[shown(label = "second factor in groups", option = "second-factor-groups", value = Text("GROUPS"))]
+            #[stored(string, tag = "56", since = 3, limits = groups(20), right = Administer)]
+            second_factor_groups: String = String::new(),
+
             /// After how many days an account ends for which somebody applied, or was invited; 0: never.
             #[shown(label = "days of a membership", option = "membership-days", value = Number)]
             // A hundred years: whoever means never should say so.

@@ -335,6 +335,10 @@ endpoints! {
     SET_PASSWORD: Put "/v1/realms/{realm}/users/{user}/password" [Required SetPassword];
     /// Make a page, good once, where a person sets their password.
     CREATE_LINK: Post "/v1/realms/{realm}/users/{user}/set-password-link" [Optional CreateLink];
+    /// List a person's second factors.
+    FACTORS: Get "/v1/realms/{realm}/users/{user}/factors";
+    /// Remove all second factors of a person, and end their sessions.
+    RESET_FACTORS: Delete "/v1/realms/{realm}/users/{user}/factors";
     /// List a person's sessions.
     SESSIONS: Get "/v1/realms/{realm}/users/{user}/sessions";
     /// End a person's sessions, and every token that applications hold in their name.

@@ -143,6 +143,14 @@ impl Caller {
         }
     }
 
+    /// The hash of the session that the caller shows, if they show one.
+    pub(crate) const fn browser(&self) -> Option<&TokenHash> {
+        match &self.shown {
+            Shown::Session(_, hash) => Some(hash),
+            Shown::Operator | Shown::Token(..) | Shown::Nothing => None,
+        }
+    }
+
     /// Whether nothing is known of the caller.
     pub(crate) fn is_anonymous(&self) -> bool {
         self.who == Who::Anonymous

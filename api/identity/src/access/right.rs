@@ -22,6 +22,8 @@ pub enum Right {
     Provision,
     /// To change, suspend and delete a user, and to set what they sign in with.
     ChangePerson(UserId),
+    /// To take a user's second factors away. Provisioning services may not: they set passwords, and one must not be enough.
+    ResetFactors(UserId),
     /// To set when a user's account ends.
     SetEnd(UserId),
     /// To change a group's description and members, to make groups below it, and to delete it. Managers of the group, or of
@@ -85,6 +87,7 @@ impl Right {
     pub(super) const fn over(self) -> Option<UserId> {
         match self {
             Self::ChangePerson(user)
+            | Self::ResetFactors(user)
             | Self::SetEnd(user)
             | Self::ChangeProfile(user)
             | Self::ActFor(user)
@@ -117,9 +120,12 @@ impl Right {
     pub(super) const fn scopes(self) -> &'static [&'static str] {
         match self {
             Self::Operate => &[],
-            Self::Administer | Self::SetEnd(_) | Self::ActFor(_) | Self::OwnClients | Self::ProveForClients => {
-                &["iam:admin.write"]
-            }
+            Self::Administer
+            | Self::ResetFactors(_)
+            | Self::SetEnd(_)
+            | Self::ActFor(_)
+            | Self::OwnClients
+            | Self::ProveForClients => &["iam:admin.write"],
             Self::ManageClients => &["iam:admin.write", CLIENTS],
             Self::ReadClients => &["iam:admin.read", "iam:admin.write", CLIENTS],
             Self::Provision

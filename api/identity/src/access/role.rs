@@ -37,8 +37,8 @@ impl Role {
             Self::PeopleAdministrator => match right {
                 // They look for those whom they help.
                 Right::FindPeople | Right::ReadAccount(_) | Right::ReadGroupsOf(_) => true,
-                // Nobody puts off the end of their own account.
-                Right::SetEnd(person) => person != holder,
+                // Nobody puts off the end of their own account, or does away with their own second factor.
+                Right::SetEnd(person) | Right::ResetFactors(person) => person != holder,
                 _ => by_scope(),
             },
             Self::Auditor | Self::ClientAdministrator => by_scope(),

@@ -7,6 +7,7 @@ use crate::client::registration::{self, Registration};
 use crate::client::{self, Clients};
 use crate::consent::{self, Accesses};
 use crate::exchange::policy::ExchangePolicies;
+use crate::factor::{self, Factors};
 use crate::group::{self, GroupManagers, GroupOf, Groups, GroupsOfUser, MembersOfGroup, Memberships};
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
 use crate::policy::{self, PolicyId, ScopePolicies};
@@ -84,6 +85,11 @@ impl<R: Read> Seen<'_, R> {
     /// Whether a user has a password.
     pub fn has_password(self, user: UserId) -> Result<bool, Abort> {
         Ok(password::stored(self.read, self.realm, user)?.is_some())
+    }
+
+    /// A user's second factors. What is secret in them is sealed or hashed.
+    pub fn factors(self, user: UserId) -> Result<Factors, Abort> {
+        factor::get(self.read, self.realm, user)
     }
 
     /// A user's valid sessions, the most recently used first.

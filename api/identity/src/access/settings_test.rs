@@ -11,7 +11,9 @@ use crate::testing::{root, vo};
 use crate::token::scene::{Scene, uid};
 
 /// What administrators change themselves.
-const OURS: [&str; 17] = [
+const OURS: [&str; 19] = [
+    "second_factor_for",
+    "second_factor_groups",
     "display_name",
     "logo",
     "support_url",

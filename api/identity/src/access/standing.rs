@@ -105,6 +105,7 @@ impl Standing {
             | Right::Administer
             | Right::Provision
             | Right::ChangePerson(_)
+            | Right::ResetFactors(_)
             | Right::SetEnd(_)
             | Right::ManageClients
             | Right::ReadClients

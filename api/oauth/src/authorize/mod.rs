@@ -27,6 +27,8 @@ const MAX_LOGGED: usize = 256;
 const LOGIN_PATH: &str = "/login";
 /// Where people are asked for consent.
 const CONSENT_PATH: &str = "/consent";
+/// Where people who are signed in show a second factor.
+const STEP_UP_PATH: &str = "/login/step-up";
 /// Where they read and sign the rules of use.
 const RULES_PATH: &str = "/rules";
 /// This endpoint.
@@ -127,9 +129,11 @@ fn told(evaluation: Evaluation) -> Next {
         Evaluation::RedirectError { url, error } => Next::Client(url, error),
         Evaluation::Refused(fault) => Next::Page(fault.into()),
         // Never reached: the callers handle all but `Grant` themselves, and are never given that.
-        Evaluation::Login(_) | Evaluation::Rules | Evaluation::Consent(_) | Evaluation::Grant(_) => {
-            Next::Page(PageFault::BadRequest)
-        }
+        Evaluation::Login(_)
+        | Evaluation::SecondFactor
+        | Evaluation::Rules
+        | Evaluation::Consent(_)
+        | Evaluation::Grant(_) => Next::Page(PageFault::BadRequest),
     }
 }
 
@@ -182,6 +186,7 @@ fn evaluate(
         TxDecision::NoWrite(Ok(url)) => Next::Code(url),
         TxDecision::Commit(Err(needed)) | TxDecision::NoWrite(Err(needed)) => match *needed {
             Evaluation::Login(_) => resolved.onwards(tx, &realm, LOGIN_PATH)?,
+            Evaluation::SecondFactor => resolved.onwards(tx, &realm, STEP_UP_PATH)?,
             Evaluation::Rules => resolved.onwards(tx, &realm, RULES_PATH)?,
             Evaluation::Consent(_) => resolved.onwards(tx, &realm, CONSENT_PATH)?,
             other => told(other),

@@ -195,7 +195,9 @@ pub(crate) fn of_decision(refused: &IssueRefused, client_id: &str) -> OAuthError
         IssueRefused::Scope(ScopeRefused::Fault(_)) => OAuthError::new(Code::InvalidScope, text),
         IssueRefused::Suspended => suspended(client_id),
         IssueRefused::Grant(_) | IssueRefused::PublicClient => OAuthError::new(Code::UnauthorizedClient, text),
-        IssueRefused::UserGone | IssueRefused::Stopped(_) => OAuthError::new(Code::InvalidGrant, text),
+        IssueRefused::UserGone | IssueRefused::Stopped(_) | IssueRefused::SecondFactor => {
+            OAuthError::new(Code::InvalidGrant, text)
+        }
         IssueRefused::TooLarge => OAuthError::new(Code::InvalidRequest, text),
     }
 }

@@ -72,6 +72,7 @@ pub struct ClientObject {
     pub introspect_own_audience_only: bool,
     pub rfc9068_access_tokens: bool,
     pub approved_for_everybody: bool,
+    pub require_second_factor: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requests_per_minute: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -155,6 +156,7 @@ pub fn object(id: &ClientId, row: &Client) -> Result<ClientObject, Abort> {
         introspect_own_audience_only: row.introspect_own_audience_only,
         rfc9068_access_tokens: row.rfc9068_access_tokens,
         approved_for_everybody: row.approved_for_everybody,
+        require_second_factor: row.require_second_factor,
         requests_per_minute: non_zero(row.requests_per_minute),
         id_token_signed_response_alg: id_token_alg,
         userinfo_signed_response_alg: row.userinfo_alg()?.map(IdTokenAlg::name),

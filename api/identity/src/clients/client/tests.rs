@@ -15,6 +15,7 @@ fn declared_fields_are_kept_and_shown() {
         let value = match field.value {
             Value::Switch => json!(true),
             Value::Number | Value::Seconds | Value::Milliseconds => json!(7),
+            Value::Text("HOST") => json!("a.example"),
             Value::Text(_) => json!("https://a.example/"),
             Value::Texts(_) => json!(["https://a.example/cb"]),
         };

@@ -2,7 +2,7 @@
 
 use raft_store_core::{Abort, Read, Stored};
 
-use super::lookup::{by_full_name, get};
+use super::lookup::{by_full_name, full_name, get};
 use super::name::{GroupName, MAX_DEPTH, MAX_FULL_NAME};
 use super::record::Groups;
 use crate::ids::{GroupId, RealmId};
@@ -54,6 +54,14 @@ impl<'a> GroupWords<'a> {
         }
         Ok((found, missing))
     }
+
+    /// What those groups that exist are called now.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn full_names(&self, read: &impl Read, realm: &RealmId) -> Result<Vec<String>, Abort> {
+        self.find(read, realm)?.0.iter().filter_map(|group| full_name(read, realm, group.key.1).transpose()).collect()
+    }
 }
 
 impl Realm {
@@ -68,6 +76,12 @@ impl Realm {
     #[must_use]
     pub fn default_groups(&self) -> GroupWords<'_> {
         GroupWords::parse(&self.default_groups).unwrap_or(GroupWords(Vec::new()))
+    }
+
+    /// The groups whose members have to have a second factor.
+    #[must_use]
+    pub fn second_factor_groups(&self) -> GroupWords<'_> {
+        GroupWords::parse(&self.second_factor_groups).unwrap_or(GroupWords(Vec::new()))
     }
 }
 

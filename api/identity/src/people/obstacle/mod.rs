@@ -14,8 +14,9 @@ use std::fmt;
 use raft_store_core::{Abort, Read, Stored};
 
 use crate::realm::{self, Realm};
+use crate::session::Amr;
 use crate::user::{self, Status, Users};
-use crate::{ending, password};
+use crate::{ending, factor, password};
 
 pub use way::Way;
 
@@ -51,8 +52,12 @@ listed! {
         Suspended "suspended",
         /// Their account's end time has passed, and the realm grants them no grace.
         Ended "ended",
+        /// They have a [second factor](crate::factor), and have not shown it.
+        FactorNotShown "factor-not-shown",
         /// Somebody else chose their password, and they have not chosen another one yet.
         TemporaryPassword "temporary-password",
+        /// They have no second factor, and the realm [requires one](crate::factor::is_required).
+        FactorMissing "factor-missing",
         /// The realm has [rules of use](crate::rules), and waits no longer for their signature.
         RulesUnsigned "rules-unsigned",
         /// Their profile lacks something that the [realm asks for](crate::realm::ProfileFields).
@@ -68,12 +73,17 @@ impl Obstacle {
             Self::Suspended | Self::Ended => true,
             // Whatever they got otherwise has nothing to do with that password.
             Self::TemporaryPassword => matches!(way, Way::Password | Way::PasswordGrant),
+            // What they got before goes on with the level that it began with, and so does what a certificate gets without a browser.
+            Self::FactorNotShown | Self::FactorMissing => {
+                matches!(way, Way::Password | Way::Certificate | Way::PasswordGrant)
+            }
             // They are asked when they sign in. No job of theirs waits for it.
-            Self::ProfileIncomplete => matches!(way, Way::Password | Way::Certificate),
+            Self::ProfileIncomplete => matches!(way, Way::Password | Way::Certificate | Way::Passkey),
             // What they have goes on, so that they can sign. They get nothing new.
             Self::RulesUnsigned => match way {
                 Way::Password
                 | Way::Certificate
+                | Way::Passkey
                 | Way::PasswordGrant
                 | Way::CertificateGrant
                 | Way::AuthorizationCode
@@ -93,6 +103,17 @@ impl Obstacle {
             Self::Suspended => person.row.status != Status::Active.stored(),
             Self::Ended => user::has_ended(&person.row, read.now()) && !ending::works_on(read, person)?,
             Self::TemporaryPassword => password::is_temporary(read, &person.key.0, person.key.1)?,
+            Self::FactorNotShown => !factor::get(read, &person.key.0, person.key.1)?.is_empty(),
+            Self::FactorMissing => {
+                let is_required = match realm {
+                    Some(realm) => factor::is_required(read, realm, person)?,
+                    None => match realm::get(read, &person.key.0)? {
+                        Some(realm) => factor::is_required(read, &realm.row, person)?,
+                        None => false,
+                    },
+                };
+                is_required && factor::get(read, &person.key.0, person.key.1)?.is_empty()
+            }
             Self::RulesUnsigned => {
                 let rules = match realm {
                     Some(realm) => realm.rules,
@@ -126,7 +147,17 @@ pub fn between(read: &impl Read, person: &Stored<Users>, way: Way) -> Result<Opt
     first(read, None, person, |obstacle| obstacle.stops(way))
 }
 
-/// The same for who has read the realm, too, from the same state: it is not read again.
+/// The first obstacle to a session of somebody who has proved this so far, which is never nothing.
+///
+/// # Errors
+/// When storage fails.
+pub fn after(read: &impl Read, person: &Stored<Users>, proved: &[Amr]) -> Result<Option<Obstacle>, Abort> {
+    let way = Way::of_proof(*proved.first().ok_or_else(|| Abort::corrupt("a sign-in without a proof"))?);
+    let is_met = |obstacle| obstacle == Obstacle::FactorNotShown && Amr::are_two_factors(proved);
+    first(read, None, person, |obstacle| obstacle.stops(way) && !is_met(obstacle))
+}
+
+/// As [`between`], for who has read the realm, too, from the same state: it is not read again.
 pub(crate) fn between_in(
     read: &impl Read,
     realm: &Realm,
@@ -183,6 +214,9 @@ impl fmt::Display for Stopped {
             Obstacle::Suspended | Obstacle::Ended => write!(f, "User {name} is not active."),
             Obstacle::TemporaryPassword => {
                 write!(f, "User {name} has a temporary password: it has to be replaced at the login page first.")
+            }
+            Obstacle::FactorNotShown | Obstacle::FactorMissing => {
+                write!(f, "User {name} needs a second factor: sign in with a browser, or use the device flow.")
             }
             // INDIGO's text, which clients look for.
             Obstacle::RulesUnsigned => {

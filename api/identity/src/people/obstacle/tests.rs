@@ -15,6 +15,7 @@ use crate::direct::{
 };
 use crate::exchange::policy::{self, ExchangePolicyFields, Which};
 use crate::exchange::{self, PresentedExchange};
+use crate::factor::testing::{assertion, device_of, fresh_challenge, give_app, require, sign_in, try_to_add};
 use crate::golden::compare;
 use crate::group::{self, NewGroup};
 use crate::ids::{GroupId, VoName};
@@ -95,6 +96,8 @@ impl Scene {
                 let row = tx.get::<Passwords>(&at).unwrap().unwrap().row;
                 tx.put::<Passwords>(at.clone(), crate::password::Password { temporary: true, ..row }).unwrap().unwrap();
             }),
+            Obstacle::FactorNotShown => drop(give_app(self.world(), ANNA, Some(&self.flow().session.get()))),
+            Obstacle::FactorMissing => require(self.world(), "everybody", "").unwrap(),
             Obstacle::RulesUnsigned => {
                 let url = Some("https://vo.example.org/rules".to_owned());
                 let patch = RulesPatch { url, renewal: Renewal::AtOnce, ..RulesPatch::default() };
@@ -144,6 +147,12 @@ impl Scene {
                 });
                 matches!(done, Ok(Progress::SignedIn(_)))
             }),
+            Way::Passkey => {
+                let mut passkey = device_of(ANNA, woad_test_authenticator::Algorithm::Es256);
+                try_to_add(world, ANNA, passkey.create(&fresh_challenge(world)), None).unwrap();
+                let answer = assertion(world, &mut passkey);
+                Box::new(move || matches!(sign_in(world, &answer), Ok(Progress::SignedIn(_))))
+            }
             Way::PendingSignIn => {
                 self.put(Obstacle::TemporaryPassword);
                 let token = TokenHash::of(b"pending");

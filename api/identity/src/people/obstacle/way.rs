@@ -14,6 +14,8 @@ listed! {
         Password "password",
         /// They sign in with a certificate.
         Certificate "certificate",
+        /// They sign in with a passkey alone.
+        Passkey "passkey",
         /// They prove their password or do what is missing, before they have a session.
         PendingSignIn "pending-sign-in",
         /// They set a password by a one-time link.
@@ -59,8 +61,9 @@ impl Way {
     /// By which a sign-in goes on that began with this proof.
     pub(crate) const fn of_proof(amr: Amr) -> Self {
         match amr {
-            Amr::Password => Self::Password,
+            Amr::Password | Amr::OneTimePassword => Self::Password,
             Amr::Certificate => Self::Certificate,
+            Amr::Passkey | Amr::UserVerified => Self::Passkey,
         }
     }
 }

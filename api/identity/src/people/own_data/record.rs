@@ -20,8 +20,8 @@ use crate::restore::HeldDatesOfUser;
 use crate::role::{Holder, RolesOfHolder};
 use crate::session::SessionsOfUser;
 use crate::signin::last_login;
-use crate::tables;
 use crate::user::{self, Provenance, Users};
+use crate::{factor, tables};
 
 type Look = fn(&View<'_>, &Stored<Users>) -> Result<Value, Abort>;
 
@@ -31,6 +31,9 @@ pub(super) const SHOWN: &[(TableId, &str, Look)] = &[
     (tables::USERS, "person", person),
     (tables::PASSWORDS, "password", |view, person| {
         Ok(view.get::<Passwords>(&person.key)?.map_or(Value::Null, |one| one.row.shown()))
+    }),
+    (tables::SECOND_FACTORS, "second_factors", |view, person| {
+        Ok(factor::get(view, &person.key.0, person.key.1)?.shown())
     }),
     (tables::MEMBERSHIPS, "groups", |view, person| {
         all::<GroupsOfUser>(view, &person.key, |one| Ok(in_group(view, &one.key.0, one.key.2)?.chain(&one.row)))

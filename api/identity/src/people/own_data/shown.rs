@@ -7,6 +7,7 @@ use time::format_description::well_known::Rfc3339;
 
 use crate::client::registration::ClientOwner;
 use crate::consent::{Approval, Consent, Exchange};
+use crate::factor::{App, Factors, Passkey};
 use crate::grant::Grant;
 use crate::group::{Management, Membership};
 use crate::group_request::GroupRequest;
@@ -168,6 +169,9 @@ shown! {
         provenance = source(*provenance),
     }
     Password { changed_ms, temporary, - hash }
+    Factors { app, passkeys, recovery_codes = json!(recovery_codes.len()), }
+    App { created_ms, used_ms, failures, - seed last_step }
+    Passkey { label, rp_id, created_ms, used_ms, counter, backup_eligible, signs_in_alone, - id key }
     Membership { created_ms, starts_ms, ends_ms, provenance = source(*provenance), }
     Management { created_ms, }
     Session {

@@ -15,6 +15,7 @@ use crate::client::registration::{ClientOwner, ClientOwners, Registration, Regis
 use crate::client::{Client, Clients};
 use crate::consent::{Approval, Consent, Consents};
 use crate::ending::{Cause, Ending, Endings, Stage, Whose};
+use crate::factor::{Factors, SecondFactors};
 use crate::grant::Grant;
 use crate::group::{GroupManagers, Management, Membership, Memberships};
 use crate::group_request::{GroupRequest, GroupRequests};
@@ -63,6 +64,9 @@ pub(crate) fn put_all(tx: &mut Tx<'_>, of: UserId, other: UserId) {
     let ending = Ending::new(Stage::Announced, Cause::EndDate, 1);
     let _ = tx.put::<Endings>((realm(), Whose::Person(of)), ending).unwrap();
     last_use::note(tx, &vo(), Moment::Used(of)).unwrap();
+    // Codes alone, so that a password still signs them in.
+    let factors = Factors { recovery_codes: vec![vec![1; 32]], ..Factors::default() };
+    let _ = tx.put::<SecondFactors>((realm(), of), factors).unwrap();
     let role = GivenRole { since_ms: 1, ends_ms: 0 };
     let _ = tx.put::<GivenRoles>((realm(), Holder::Person(of), Role::Auditor), role).unwrap();
     for owner in [of, other] {

@@ -5,6 +5,7 @@ use raft_store_core::{Abort, Index, IndexId, Marker, MarkerId, Set, SetId, Table
 use super::admission::Admission;
 use super::registrants::Registrants;
 use super::scim_include::Include;
+use super::second_factor_for::SecondFactorFor;
 use super::setting_type::SettingType;
 use crate::client::IdTokenAlg;
 use crate::ids::RealmId;
@@ -94,6 +95,14 @@ impl Realm {
     /// When the record holds a value this version does not know.
     pub fn registration(&self) -> Result<Admission, Abort> {
         Admission::from_stored(self.registration)
+    }
+
+    /// Of whom it requires a second factor.
+    ///
+    /// # Errors
+    /// When the record holds a value this version does not know.
+    pub fn second_factor_for(&self) -> Result<SecondFactorFor, Abort> {
+        SecondFactorFor::from_stored(self.second_factor_for)
     }
 
     /// What follows the `@` where tokens say whose member a person is.

@@ -4,6 +4,7 @@ use raft_store_core::Abort;
 
 use super::admission::Admission;
 use super::registrants::Registrants;
+use super::second_factor_for::SecondFactorFor;
 use crate::keys::SigningAlg;
 use crate::token::Profile;
 
@@ -92,6 +93,7 @@ choices! {
     Profile: Profile::ALL,
     Registrants: Registrants::ALL,
     Admission: Admission::ALL,
+    SecondFactorFor: SecondFactorFor::ALL,
 }
 
 /// The names as `a, b or c`.

@@ -12,6 +12,7 @@ use super::limits::{
 };
 use super::record::Realm;
 use super::registrants::Registrants;
+use super::second_factor_for::SecondFactorFor;
 use super::setting_type::SettingType;
 use crate::access::Right;
 use crate::json::given;

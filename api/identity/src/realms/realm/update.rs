@@ -1,19 +1,18 @@
 //! Changing a realm.
 
-use raft_store_core::{Read as _, Revision, Stored, Tx, TxDecision};
+use raft_store_core::{Abort, Read as _, Revision, Stored, Tx, TxDecision};
 
 use super::create::{MAX_HOSTS, are_different};
 use super::host::HostName;
 use super::issuer::Issuer;
 use super::logo::{self, LogoFault};
-use super::record::Realms;
+use super::record::{Realm, Realms};
 use super::settings::{SettingFault, SettingsPatch};
 use crate::access::{self, Caller, Right};
 use crate::domain_error::{Class, Refusal};
 use crate::ids::RealmId;
-use crate::last_use;
 use crate::text::{self, TextFault};
-use crate::{Decided, refuse};
+use crate::{Decided, factor, last_use, refuse};
 
 /// Changes of a realm. Fields that are `None` stay as they are.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -64,6 +63,9 @@ pub enum UpdateRealmError {
     /// A setting lies outside its limits.
     #[error(transparent)]
     Setting(SettingFault),
+    /// Every administrator would have to add a second factor before they get in again.
+    #[error("no administrator has a second factor yet: one of them has to add one first, on their account page")]
+    ShutsOutAdministrators,
 }
 
 impl Refusal for UpdateRealmError {
@@ -72,6 +74,7 @@ impl Refusal for UpdateRealmError {
             Self::NotFound => (Class::NotFound, "no-such-realm"),
             Self::Changed => (Class::Changed, "changed"),
             Self::HostTaken => (Class::Taken, "host-taken"),
+            Self::ShutsOutAdministrators => (Class::Conflict, "last-administrator"),
             Self::DisplayName(_) | Self::Logo(_) | Self::Setting(_) | Self::Hosts | Self::IssuerHostMissing => {
                 (Class::Invalid, "invalid-realm")
             }
@@ -132,8 +135,11 @@ pub fn update(
     }
     if settings != old {
         changed.push("settings");
-        last_use::begins(tx, realm, &old, &settings)?;
         settings.write_to(&mut row);
+        if let Err(error) = settle_factor_rules(tx, &stored, &mut row)? {
+            return refuse(error);
+        }
+        last_use::begins(tx, realm, &old, &settings)?;
     }
     let logo = match &patch.logo {
         Some(png) => match logo::set(tx, realm, png)? {
@@ -159,4 +165,26 @@ pub fn update(
     }
     allowed.record(tx, "realm.update", realm.as_str(), serde_json::json!({ "fields": changed }))?;
     Ok(TxDecision::Commit(Ok(answer)))
+}
+
+/// Checks new rules about second factors, and writes their groups by id: whoever may rename a group must not end its rule so.
+fn settle_factor_rules(
+    tx: &Tx<'_>,
+    before: &Stored<Realms>,
+    row: &mut Realm,
+) -> Result<Result<(), UpdateRealmError>, Abort> {
+    if row.second_factor_groups != before.row.second_factor_groups {
+        let (groups, unknown) = row.second_factor_groups().find(tx, &before.key)?;
+        if let Some(word) = unknown.first() {
+            let must = format!("groups that exist, and there is no {word}");
+            return Ok(Err(UpdateRealmError::Setting(SettingFault { name: "second_factor_groups", must })));
+        }
+        row.second_factor_groups = groups.iter().map(|group| group.key.1.to_string()).collect::<Vec<_>>().join(", ");
+    }
+    let are_new = row.second_factor_for != before.row.second_factor_for
+        || row.second_factor_groups != before.row.second_factor_groups;
+    // Where they are shut out already, a rule may be the way back.
+    let shuts_out = |rules: &Realm| factor::shuts_out_administrators(tx, &before.key, rules);
+    let is_refused = are_new && shuts_out(row)? && !shuts_out(&before.row)?;
+    Ok(if is_refused { Err(UpdateRealmError::ShutsOutAdministrators) } else { Ok(()) })
 }

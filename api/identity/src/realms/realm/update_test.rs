@@ -4,6 +4,8 @@ use woad_fields::{REALM_SETTINGS, Value};
 
 use super::*;
 use crate::golden::{compare, hex};
+use crate::group::{self, NewGroup};
+use crate::ids::GroupId;
 use crate::testing::{World, root, vo};
 use crate::token::Profile;
 
@@ -54,6 +56,8 @@ fn what_is_named_changes_and_the_rest_stays() {
 fn every_setting_goes_into_the_record_and_comes_out_again() {
     let world = World::new();
     assert_eq!(world.realm().row.settings().unwrap(), Settings::default());
+    let group = NewGroup { id: GroupId([1; 16]), name: "cms".into(), ..NewGroup::default() };
+    world.decided(|tx| group::create(tx, &vo(), &group, &root())).unwrap();
     let all = SettingsPatch {
         access_token_alg: Some("RS256".into()),
         grace_ms: Some(1),
@@ -96,6 +100,8 @@ fn every_setting_goes_into_the_record_and_comes_out_again() {
         profile_fields: Some("affiliation=mandatory notes=hidden".into()),
         editable_fields: Some("name attribute:orcid".into()),
         cluster_health: Some(true),
+        second_factor_for: Some("everybody".into()),
+        second_factor_groups: Some(group.id.to_string()),
     };
     let row = patched(&world, &set(all.clone())).unwrap().row;
     let settings = row.settings().unwrap();

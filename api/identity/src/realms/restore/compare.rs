@@ -9,7 +9,6 @@ use super::repeat::lost_identity;
 use super::withdrawal::Object;
 use crate::client::{Client, ClientNotBefore, Clients};
 use crate::consent::Consents;
-use crate::erasure;
 use crate::group::{GroupManagers, Groups, MembersOfGroup, Memberships};
 use crate::ids::{GroupId, RealmId};
 use crate::password::Passwords;
@@ -19,6 +18,7 @@ use crate::role::{GivenRoles, Holder};
 use crate::token::revoked::RevokedTokens;
 use crate::token::{ConsentNotBefore, EndedGrants, Jti};
 use crate::user::{self, Status, User, UserNotBefore, Users};
+use crate::{erasure, factor};
 
 /// Rows read at once.
 const PIECE: usize = 1_000;
@@ -73,6 +73,9 @@ pub(super) fn losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Resul
         let password = past.get::<Passwords>(&key)?.map(|stored| stored.row);
         if password.is_some() && password != last.get::<Passwords>(&key)?.map(|stored| stored.row) {
             found.push(lost(Kind::Password));
+        }
+        if !factor::get(past, realm, key.1)?.opens_like(&factor::get(last, realm, key.1)?) {
+            found.push(lost(Kind::Factors));
         }
         if last.marker::<UserNotBefore>(&key)? > point {
             found.push(lost(Kind::UserTokens));

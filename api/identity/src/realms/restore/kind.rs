@@ -61,6 +61,8 @@ kinds! {
     Manager "manager" "managers of groups who ceased to be one",
     /// A password was replaced or removed.
     Password "password" "passwords replaced or removed",
+    /// A second factor was added or removed, or a recovery code used.
+    Factors "factors" "people whose second factors changed",
     /// A certificate, an SSH key or an account elsewhere was taken from a person.
     Identity "identity" "people who lost a certificate, an SSH key or a linked account",
     /// A person's sessions and tokens were ended.
@@ -231,6 +233,8 @@ const EVENTS: &[(&str, Effect)] = &[
     ("sign_in.delayed", Neither),
     ("sign_in.incomplete", Neither),
     ("token.revoke", Takes(&[Kind::AccessToken])),
+    // It takes from the password that it is enough.
+    ("user.add_factor", Takes(&[Kind::Factors])),
     ("user.create", Neither),
     ("user.delete", Takes(&[Kind::Deletion])),
     // Who was erased is erased again: see `crate::erasure`.
@@ -241,7 +245,9 @@ const EVENTS: &[(&str, Effect)] = &[
     ("user.grant_role", GivesBack(&[Kind::Role])),
     ("user.link_identity", Neither),
     ("user.move_certificates", Neither),
+    ("user.passkey_changed", Neither),
     ("user.readmit", Neither),
+    ("user.remove_factor", Takes(&[Kind::Factors])),
     ("user.remove_password", Takes(&[Kind::Password])),
     ("user.restore", GivesBack(&[Kind::Suspension])),
     ("user.set_end_time", Takes(&[Kind::EndTime])),
@@ -249,6 +255,7 @@ const EVENTS: &[(&str, Effect)] = &[
     ("user.suspend", Takes(&[Kind::Suspension])),
     ("user.unlink_identity", Takes(&[Kind::Identity])),
     ("user.update", Neither),
+    ("user.use_recovery_code", Takes(&[Kind::Factors])),
     ("user.withdraw_authority", Takes(&[Kind::Administrator, Kind::Reader])),
     ("user.withdraw_role", Takes(&[Kind::Role])),
     ("vo.create", Neither),

@@ -212,6 +212,8 @@ pub fn scrub(tx: &mut Tx<'_>, step: &ScrubStep) -> Result<(), Abort> {
                 if let Some(stored) = tx.get::<Realms>(key)? {
                     // The address of a help desk is often somebody's own.
                     let row = Realm { support_mail: String::new(), support_url: String::new(), ..stored.row };
+                    // Nobody in the copy has a second factor, or gets the mail for their first one.
+                    let row = Realm { second_factor_for: 0, second_factor_groups: String::new(), ..row };
                     tx.put::<Realms>(key.clone(), row)?.map_err(taken)?;
                 }
             }
@@ -296,6 +298,7 @@ fn client(old: Client, number: u64) -> Client {
         introspect_own_audience_only: old.introspect_own_audience_only,
         rfc9068_access_tokens: old.rfc9068_access_tokens,
         approved_for_everybody: old.approved_for_everybody,
+        require_second_factor: old.require_second_factor,
         requests_per_minute: old.requests_per_minute,
         id_token_signed_response_alg: old.id_token_signed_response_alg,
         userinfo_signed_response_alg: old.userinfo_signed_response_alg,

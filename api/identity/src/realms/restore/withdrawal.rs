@@ -60,6 +60,7 @@ impl Object {
             | Kind::Administrator
             | Kind::Reader
             | Kind::Password
+            | Kind::Factors
             | Kind::Identity
             | Kind::UserTokens => Self::User(user()?),
             Kind::ClientSuspension | Kind::ClientDeletion | Kind::ClientSecret | Kind::ClientTokens => {

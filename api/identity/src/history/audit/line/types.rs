@@ -118,6 +118,17 @@ types! {
     "user.withdraw_role" "RoleRemovedEvent" ACCOUNT Account "Role removed from user {account}",
     "user.set_password" "PasswordUpdatedEvent" ACCOUNT Account "Password of user {account} updated",
     "user.remove_password" "PasswordRemovedEvent" ACCOUNT Account "Password of user {account} removed",
+    "user.add_factor app" "AuthenticatorAppEnabledEvent" ACCOUNT Account "Authenticator app of user {account} enabled",
+    "user.add_factor passkey" "PasskeyAddedEvent" ACCOUNT Account "Passkey added to user {account}",
+    "user.add_factor recovery_codes" "RecoveryCodesResetEvent" ACCOUNT Account "Recovery codes of user {account} replaced",
+    "user.remove_factor app" "AuthenticatorAppDisabledEvent" ACCOUNT Account "Authenticator app of user {account} disabled",
+    "user.remove_factor passkey" "PasskeyRemovedEvent" ACCOUNT Account "Passkey removed from user {account}",
+    "user.remove_factor all" "SecondFactorsResetEvent" ACCOUNT Account "All second factors of user {account} removed",
+    "user.use_recovery_code" "RecoveryCodeVerifiedEvent" ACCOUNT Account "User {account} used a recovery code",
+    "user.passkey_changed counter" "PasskeyCounterFellBackEvent" ACCOUNT Account
+        "Counter of a passkey of user {account} fell back",
+    "user.passkey_changed backup" "PasskeyBackupChangedEvent" ACCOUNT Account
+        "A passkey of user {account} changed whether it can be copied",
     "user.link_identity certificate" "X509CertificateAddedEvent" ACCOUNT Updater("ACCOUNT_ADD_X509_CERTIFICATE")
         "Certificate added to user {account}",
     "user.link_identity ssh_key" "SshKeyAddedEvent" ACCOUNT Updater("ACCOUNT_ADD_SSH_KEY") "SSH key added to user {account}",

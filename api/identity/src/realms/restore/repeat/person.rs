@@ -2,6 +2,7 @@
 
 use raft_store_core::{Abort, Read, Tx};
 
+use crate::factor::{self, SecondFactors};
 use crate::ids::{RealmId, UserId};
 use crate::password::Passwords;
 use crate::restore::kind::Kind;
@@ -34,6 +35,7 @@ pub(super) fn repeat(
             // Removed, or gone with the person.
             None => drop(tx.delete::<Passwords>(&at)?),
         },
+        Kind::Factors => return take_factors(tx, last, at),
         Kind::UserTokens => {}
         _ => return Ok(false),
     }
@@ -55,6 +57,22 @@ pub(super) fn repeat(
         tx.touch::<UserNotBefore>(&at);
     }
     Ok(changed || ends_tokens)
+}
+
+/// Gives a person the second factors that they had last. Somebody who was deleted since keeps those of the point.
+fn take_factors(tx: &mut Tx<'_>, last: &impl Read, at: (RealmId, UserId)) -> Result<bool, Abort> {
+    let newest = factor::get(last, &at.0, at.1)?;
+    if !factor::are_available(tx) || user::get(last, &at.0, at.1)?.is_none() || newest == factor::get(tx, &at.0, at.1)?
+    {
+        return Ok(false);
+    }
+    if newest.is_empty() {
+        tx.delete::<SecondFactors>(&at)?;
+    } else {
+        // Cannot fail with `Taken`: the table has no unique index.
+        let _ = tx.put::<SecondFactors>(at, newest)?;
+    }
+    Ok(true)
 }
 
 /// Whether a person has lost a certificate, an SSH key or a linked account.
