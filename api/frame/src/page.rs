@@ -26,6 +26,11 @@ pub fn show_leading(status: StatusCode, template: &impl Template, on: bool) -> R
     show_under(status, template, if on { csp::LEADING_ON } else { csp::OWN })
 }
 
+/// The same for a page that makes or uses passkeys, which takes a script.
+pub fn show_with_passkeys(status: StatusCode, template: &impl Template, on: bool) -> Response {
+    show_under(status, template, if on { csp::PASSKEYS_LEADING_ON } else { csp::PASSKEYS })
+}
+
 /// A page with the navigation, which has a script of ours. Without it everything works as well.
 pub fn show_console(status: StatusCode, template: &impl Template) -> Response {
     show_under(status, template, csp::CONSOLE)

@@ -26,6 +26,7 @@ macro_rules! files {
             include_str!(concat!("../messages/", $folder, "/menu.ftl")),
             include_str!(concat!("../messages/", $folder, "/login.ftl")),
             include_str!(concat!("../messages/", $folder, "/certificate.ftl")),
+            include_str!(concat!("../messages/", $folder, "/factor.ftl")),
             include_str!(concat!("../messages/", $folder, "/consent.ftl")),
             include_str!(concat!("../messages/", $folder, "/device.ftl")),
             include_str!(concat!("../messages/", $folder, "/rules.ftl")),

@@ -19,6 +19,7 @@ use crate::visit::Visit;
 
 const STYLE: &str = include_str!("../assets/style.css");
 const SCRIPT: &str = include_str!("../assets/console.js");
+const PASSKEY_SCRIPT: &str = include_str!("../assets/passkey.js");
 const ICON: &str = include_str!("../assets/icon.svg");
 /// Bytes of the digest in a tag: two files of one URL never meet by chance.
 const TAG_BYTES: usize = 12;
@@ -30,6 +31,8 @@ const REVALIDATE: HeaderValue = HeaderValue::from_static("public, no-cache");
 static STYLE_TAG: LazyLock<String> = LazyLock::new(|| tag(STYLE.as_bytes()));
 static SCRIPT_TAG: LazyLock<String> = LazyLock::new(|| tag(SCRIPT.as_bytes()));
 static SCRIPT_HREF: LazyLock<String> = LazyLock::new(|| format!("/woad/console.js?v={}", *SCRIPT_TAG));
+static PASSKEY_TAG: LazyLock<String> = LazyLock::new(|| tag(PASSKEY_SCRIPT.as_bytes()));
+static PASSKEY_HREF: LazyLock<String> = LazyLock::new(|| format!("/woad/passkey.js?v={}", *PASSKEY_TAG));
 static ICON_TAG: LazyLock<String> = LazyLock::new(|| tag(ICON.as_bytes()));
 static STYLE_HREF: LazyLock<String> = LazyLock::new(|| format!("/woad/style.css?v={}", *STYLE_TAG));
 
@@ -53,6 +56,18 @@ pub fn script_href() -> &'static str {
 #[expect(clippy::unused_async, reason = "handlers are asynchronous")]
 pub async fn script(_: Services, call: AssetCall) -> Response {
     file(&call.uri, &call.headers, "text/javascript; charset=utf-8", SCRIPT.as_bytes(), &SCRIPT_TAG)
+}
+
+/// Where the script for passkeys is.
+#[must_use]
+pub fn passkey_script_href() -> &'static str {
+    &PASSKEY_HREF
+}
+
+/// `GET /woad/passkey.js`.
+#[expect(clippy::unused_async, reason = "handlers are asynchronous")]
+pub async fn passkey_script(_: Services, call: AssetCall) -> Response {
+    file(&call.uri, &call.headers, "text/javascript; charset=utf-8", PASSKEY_SCRIPT.as_bytes(), &PASSKEY_TAG)
 }
 
 /// `GET /woad/style.css`.

@@ -40,6 +40,7 @@ pub mod page;
 pub mod passwords;
 mod presentation;
 mod proof;
+pub mod qr_code;
 pub mod rates;
 mod route;
 pub mod server;

@@ -190,5 +190,6 @@ rules-of-access-why-suspended = Das Konto ist gesperrt.
 rules-of-access-why-ended = Das Konto ist abgelaufen.
 rules-of-access-why-password = Zuerst muss ein neues Passwort gewählt werden.
 rules-of-access-why-unsigned = Zuerst müssen die Nutzungsregeln unterschrieben werden.
+rules-of-access-why-factor = Die Person muss sich zuerst mit einem zweiten Faktor anmelden.
 rules-of-access-why-profile = Zuerst muss das Profil vervollständigt werden.
 rules-of-access-why-too-large = Das Token wäre zu groß: Bitten Sie um weniger Berechtigungen.

@@ -8,6 +8,7 @@ login-refused = Benutzername oder Passwort stimmen nicht, oder das Konto kann ni
 login-signed-out = Sie sind abgemeldet.
 login-password-set = Ihr Passwort ist gesetzt. Sie können sich jetzt damit anmelden.
 login-again = Bitte melden Sie sich noch einmal an, bevor Sie ändern, wie Sie sich anmelden.
+login-over = Die Anmeldung hat zu lange gedauert oder ist vorbei. Bitte beginnen Sie von vorn.
 login-need-username = Geben Sie Ihren Benutzernamen oder Ihre E-Mail-Adresse ein.
 login-need-password = Geben Sie Ihr Passwort ein.
 login-forgot = Passwort vergessen? Bitten Sie { $contact } um einen Link.

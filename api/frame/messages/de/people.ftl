@@ -148,6 +148,15 @@ person-suspended = Gesperrt seit { $day }.
 person-ended = Das Konto endete am { $day }.
 person-temporary-password = Das Passwort ist vorläufig: Bei der nächsten Anmeldung wird ein neues gewählt.
 person-has-to-sign = Bei der nächsten Anmeldung sind die Nutzungsregeln zu unterschreiben.
+person-needs-factor = Die Person muss bei der nächsten Anmeldung einen zweiten Faktor hinzufügen.
+person-passkeys = { $count ->
+    [one] { $count } Passkey
+   *[other] { $count } Passkeys
+}
+person-reset-factors = Alle zweiten Faktoren entfernen
+person-ask-reset-factors = Alle zweiten Faktoren von { $name } entfernen?
+person-means-reset-factors = Die Person wird abgemeldet, und danach reicht ihr Passwort, um hereinzukommen oder einen neuen Faktor hinzuzufügen. Vergewissern Sie sich, dass sie selbst darum bittet: Rufen Sie zurück.
+person-done-reset-factors = Die zweiten Faktoren sind entfernt.
 person-incomplete = Einige Angaben fehlen. Nach ihnen wird bei der nächsten Anmeldung gefragt.
 person-folded = { $count } Einträge
 person-groups = Gruppen

@@ -190,5 +190,6 @@ rules-of-access-why-suspended = The account is suspended.
 rules-of-access-why-ended = The account has ended.
 rules-of-access-why-password = A new password has to be chosen first.
 rules-of-access-why-unsigned = The rules of use have to be signed first.
+rules-of-access-why-factor = The person has to sign in with a second factor first.
 rules-of-access-why-profile = The profile has to be completed first.
 rules-of-access-why-too-large = The token would be too large: ask for fewer scopes.

@@ -8,6 +8,7 @@ login-refused = The user name or password is not right, or the account cannot be
 login-signed-out = You are signed out.
 login-password-set = Your password is set. You can sign in with it now.
 login-again = Please sign in again before you change how you sign in.
+login-over = The sign-in took too long, or is over. Please begin again.
 login-need-username = Enter your user name or e-mail address.
 login-need-password = Enter your password.
 login-forgot = Forgot your password? Ask { $contact } for a link.

@@ -148,6 +148,15 @@ person-suspended = Suspended since { $day }.
 person-ended = The account ended on { $day }.
 person-temporary-password = The password is temporary: at the next sign-in a new one is chosen.
 person-has-to-sign = The rules of use are to be signed at the next sign-in.
+person-needs-factor = They have to add a second factor when they next sign in.
+person-passkeys = { $count ->
+    [one] { $count } passkey
+   *[other] { $count } passkeys
+}
+person-reset-factors = Remove all second factors
+person-ask-reset-factors = Remove all second factors of { $name }?
+person-means-reset-factors = They are signed out, and their password is then enough to get in or to add a new factor. Make sure that it is they who ask: call them back.
+person-done-reset-factors = The second factors are removed.
 person-incomplete = Some details are missing, and asked for at the next sign-in.
 person-folded = { $count } entries
 person-groups = Groups

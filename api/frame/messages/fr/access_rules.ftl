@@ -190,5 +190,6 @@ rules-of-access-why-suspended = Le compte est suspendu.
 rules-of-access-why-ended = Le compte a pris fin.
 rules-of-access-why-password = Il faut d’abord choisir un nouveau mot de passe.
 rules-of-access-why-unsigned = Il faut d’abord signer la charte d’utilisation.
+rules-of-access-why-factor = La personne doit d’abord se connecter avec un second facteur.
 rules-of-access-why-profile = Il faut d’abord compléter le profil.
 rules-of-access-why-too-large = Le jeton serait trop grand : demandez moins de scopes.

@@ -8,6 +8,7 @@ login-refused = Le nom d’utilisateur ou le mot de passe est incorrect, ou ce c
 login-signed-out = Votre session est terminée.
 login-password-set = Votre mot de passe est enregistré. Vous pouvez maintenant vous connecter.
 login-again = Connectez-vous de nouveau avant de modifier vos moyens de connexion.
+login-over = La connexion a pris trop de temps ou est terminée. Veuillez recommencer.
 login-need-username = Saisissez votre nom d’utilisateur ou votre adresse e-mail.
 login-need-password = Saisissez votre mot de passe.
 login-forgot = Mot de passe oublié ? Demandez un lien à { $contact }.

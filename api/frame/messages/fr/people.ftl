@@ -148,6 +148,15 @@ person-suspended = Compte suspendu depuis le { $day }.
 person-ended = Le compte a pris fin le { $day }.
 person-temporary-password = Le mot de passe est provisoire : il faudra en choisir un nouveau à la prochaine connexion.
 person-has-to-sign = La charte d’utilisation sera à signer à la prochaine connexion.
+person-needs-factor = Cette personne devra ajouter un second facteur à sa prochaine connexion.
+person-passkeys = { $count ->
+    [one] { $count } clé d’accès
+   *[other] { $count } clés d’accès
+}
+person-reset-factors = Retirer tous les seconds facteurs
+person-ask-reset-factors = Retirer tous les seconds facteurs de { $name } ?
+person-means-reset-factors = Ses sessions sont fermées, et son mot de passe suffira ensuite pour entrer ou ajouter un nouveau facteur. Vérifiez que la demande vient bien de cette personne : rappelez-la.
+person-done-reset-factors = Les seconds facteurs sont retirés.
 person-incomplete = Des informations manquent ; elles seront demandées à la prochaine connexion.
 person-folded = { $count } éléments
 person-groups = Groupes

@@ -190,5 +190,6 @@ rules-of-access-why-suspended = L’account è sospeso.
 rules-of-access-why-ended = L’account è scaduto.
 rules-of-access-why-password = Prima va scelta una nuova password.
 rules-of-access-why-unsigned = Prima vanno firmate le regole d’uso.
+rules-of-access-why-factor = La persona deve prima accedere con un secondo fattore.
 rules-of-access-why-profile = Prima va completato il profilo.
 rules-of-access-why-too-large = Il token sarebbe troppo grande: chieda meno scope.

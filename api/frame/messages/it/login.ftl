@@ -8,6 +8,7 @@ login-refused = Il nome utente o la password non sono corretti, oppure l’accou
 login-signed-out = La sessione è terminata.
 login-password-set = La password è impostata. Ora può usarla per accedere.
 login-again = Acceda di nuovo prima di modificare i Suoi modi di accesso.
+login-over = L’accesso ha richiesto troppo tempo o è terminato. Ricominci.
 login-need-username = Inserisca il nome utente o l’indirizzo e-mail.
 login-need-password = Inserisca la password.
 login-forgot = Password dimenticata? Chieda un link a { $contact }.
