@@ -23,7 +23,7 @@ use crate::shell::Shell;
 use crate::somebody_else::SomebodyElse;
 use crate::text::Lang;
 use crate::visit::Visit;
-use crate::{language, page, rules, scopes};
+use crate::{factor, language, page, rules, scopes};
 
 #[derive(Template)]
 #[template(path = "consent.html")]
@@ -51,6 +51,7 @@ struct Choice {
 enum Next {
     Show(Box<ConsentTemplate>),
     Login,
+    SecondFactor,
     Rules,
     Authorize,
     Client(RedirectUrl),
@@ -71,6 +72,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     Ok(match next {
         Next::Show(template) => page::show_leading(StatusCode::OK, template.as_ref(), true),
         Next::Login => page::see_other(&pending.login()),
+        Next::SecondFactor => page::see_other(&factor::step_up_address(&pending.text)),
         Next::Rules => page::see_other(&rules::address(Some(&pending.text))),
         Next::Authorize => page::see_other(&pending.authorize()),
         Next::Client(url) => page::see_other(url.as_str()),
@@ -87,6 +89,7 @@ fn next(visit: &Visit, read: &impl Read, pending: &Pending) -> Result<Next, Abor
             Next::Show(Box::new(template(visit, read, pending, &ask, &session)?))
         }
         (Evaluation::Consent(_) | Evaluation::Login(_), _) => Next::Login,
+        (Evaluation::SecondFactor, _) => Next::SecondFactor,
         (Evaluation::Rules, _) => Next::Rules,
         (Evaluation::Grant(_), _) => Next::Authorize,
         (Evaluation::RedirectError { url, error }, _) => {
@@ -195,6 +198,7 @@ fn approve(
 fn otherwise(visit: &Visit, pending: &Pending, evaluation: Evaluation) -> Result<Response, PageError> {
     match evaluation {
         Evaluation::Login(_) => Ok(page::see_other(&pending.login())),
+        Evaluation::SecondFactor => Ok(page::see_other(&factor::step_up_address(&pending.text))),
         Evaluation::Rules => Ok(page::see_other(&rules::address(Some(&pending.text)))),
         Evaluation::RedirectError { url, error } => {
             tracing::info!(client_id = pending.request.client_id(), %error, "authorization refused");

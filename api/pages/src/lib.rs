@@ -1,12 +1,13 @@
 //! HTML for people: sign-in, consent, logout, sessions, one-time links. Plain forms that work without JavaScript.
 //!
 //! What all pages share is in `woad-frame`. Handlers read the request, call the domain, and draw. Every form carries a proof that this browser was shown it, every answer to
-//! a form is a redirect (303) or the same page with what is wrong, and every page forbids scripts altogether.
+//! a form is a redirect (303) or the same page with what is wrong, and no page allows a script but our own.
 
 mod account;
 mod certificate;
 mod consent;
 mod device;
+mod factor;
 mod forgotten;
 mod group_requests;
 mod home;
@@ -37,6 +38,8 @@ mod certificate_test;
 mod consent_test;
 #[cfg(test)]
 mod device_test;
+#[cfg(test)]
+mod factor_test;
 #[cfg(test)]
 mod forgotten_test;
 #[cfg(test)]
@@ -86,6 +89,15 @@ pub fn routes() -> Routes<Services> {
         .with(Route::post("/login/profile", login::complete_profile))
         .with(Route::get("/login/rules", login::show_rules))
         .with(Route::post("/login/rules", login::sign_rules))
+        .with(Route::get("/login/step-up", factor::step_up))
+        .with(Route::get("/login/factor", factor::show))
+        .with(Route::post("/login/factor", factor::submit))
+        .with(Route::get("/login/factor/new", factor::show_new))
+        .with(Route::post("/login/factor/new", factor::add))
+        .with(Route::post("/login/factor/mail", factor::send_mail))
+        .with(Route::get("/login/factor/mail/{secret}", factor::open_mail))
+        .with(Route::get("/login/passkey", factor::show_passkey))
+        .with(Route::post("/login/passkey", factor::sign_in_with_passkey))
         .with(Route::get("/rules", rules::show))
         .with(Route::post("/rules", rules::submit))
         // INDIGO IAM's address of the same.
@@ -109,6 +121,9 @@ pub fn routes() -> Routes<Services> {
         .with(Route::post("/account/certificate", certificate::link))
         .with(Route::post("/account/certificates/remove", certificate::unlink))
         .with(Route::post("/account/password", account::change_password))
+        .with(Route::get("/account/factors/add", factor::begin_adding))
+        .with(Route::post("/account/factors/remove", factor::remove))
+        .with(Route::post("/account/recovery-codes", factor::renew_recovery_codes))
         .with(Route::get("/account/profile", account::show_profile))
         .with(Route::post("/account/profile", account::change_profile))
         .with(Route::get("/account/email", account::show_address))
@@ -144,6 +159,7 @@ pub fn routes() -> Routes<Services> {
         .with(Route::post("/link/{token}", link::submit))
         .with(Route::get("/woad/style.css", ui::style))
         .with(Route::get("/woad/console.js", ui::script))
+        .with(Route::get("/woad/passkey.js", ui::passkey_script))
         .with(Route::get("/woad/icon.svg", ui::icon))
         .with(Route::get("/woad/logo", ui::logo))
         // Where they were in release 0.2: pages of that time may be open, and its nodes beside this one.

@@ -20,11 +20,11 @@ impl Element {
 
 const VOID: [&str; 6] = ["meta", "link", "img", "input", "br", "polyline"];
 /// All that our templates use.
-const KNOWN: [&str; 48] = [
+const KNOWN: [&str; 49] = [
     "html", "head", "meta", "title", "link", "body", "header", "img", "span", "main", "h1", "h2", "p", "a", "div",
     "ul", "li", "form", "input", "label", "button", "select", "option", "dl", "dt", "dd", "code", "strong", "bdi",
     "br", "script", "table", "thead", "tbody", "tr", "th", "td", "svg", "polyline", "time", "section", "nav", "footer",
-    "details", "summary", "textarea", "fieldset", "legend",
+    "details", "summary", "textarea", "fieldset", "legend", "path",
 ];
 
 /// Text with its references resolved.
@@ -76,7 +76,8 @@ fn element(text: &str) -> (Element, &str) {
         }
         let end = rest.find(|c: char| c.is_ascii_whitespace() || matches!(c, '=' | '>')).expect("an attribute");
         let attribute = rest[..end].to_owned();
-        assert!(!attribute.is_empty() && attribute.chars().all(|c| c.is_ascii_lowercase() || c == '-'), "{attribute}");
+        let is_name = attribute == "viewBox" || attribute.chars().all(|c| c.is_ascii_lowercase() || c == '-');
+        assert!(!attribute.is_empty() && is_name, "{attribute}");
         assert!(!attributes.iter().any(|(known, _)| *known == attribute), "{attribute} stands twice");
         assert!(!attribute.starts_with("on") && attribute != "style", "{attribute} acts");
         rest = &rest[end..];

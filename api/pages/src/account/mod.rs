@@ -25,7 +25,6 @@ pub(crate) use groups::{show as show_groups, submit as change_groups};
 pub(crate) use logins::unlink as unlink_login;
 pub(crate) use password::change as change_password;
 pub(crate) use profile::{change as change_profile, show as show_profile};
-pub(crate) use recent::RECENT_MS;
 pub(crate) use sessions::{end as end_session, end_all as end_all_sessions};
 pub(crate) use show::{Said, draw, show};
 pub(crate) use ssh_keys::{add as add_ssh_key, remove as remove_ssh_key, show as show_ssh_keys};

@@ -3,12 +3,10 @@
 use axum::response::Response;
 use raft_store_core::Read as _;
 use woad_frame::visitor::Visitor;
+use woad_identity::session::RECENT_MS;
 
 use crate::error::PageError;
 use crate::{come_back, language, page};
-
-/// How long a sign-in counts for this, in ms.
-pub(crate) const RECENT_MS: u64 = 15 * 60 * 1000;
 
 /// Whoever signed in longer ago does so again, and comes back. While they fill in the page they get as much time again.
 pub(super) async fn or_again(visitor: &Visitor) -> Result<(), PageError> {

@@ -12,13 +12,14 @@ use woad_frame::visitor::Visitor;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::Right;
-use woad_identity::{rules, signin};
+use woad_identity::{factor, rules, signin};
 
 use super::identities::{self, IdentityLine};
 use super::person::Person;
 use super::profile;
 use super::sessions::SessionLine;
 use crate::error::PageError;
+use crate::factor::OwnFactors;
 use crate::faults::Faults;
 use crate::rules::standing;
 use crate::shell::Shell;
@@ -42,6 +43,8 @@ struct AccountTemplate {
     can_edit: bool,
     /// The same for their e-mail address.
     can_move: bool,
+    /// `None`: nobody can have any yet.
+    factors: Option<OwnFactors>,
     identities: Vec<IdentityLine>,
     /// Whether the certificate of this browser can be linked.
     can_link: bool,
@@ -76,6 +79,8 @@ fn done(visitor: &Visitor) -> Option<Outcome> {
         "approval" => "account-done-approval",
         "certificate" => "account-done-certificate",
         "unlinked" => "account-done-unlinked",
+        "factor" => "factor-added",
+        "again" => "factor-again",
         "joined" => "account-done-joined",
         "merged" => "account-done-merged",
         "profile" => "account-done-profile",
@@ -115,6 +120,7 @@ fn template(visitor: &Visitor, view: &View<'_>) -> Result<AccountTemplate, Abort
         rules: rules.filter(|rules| !rules.is_due).map(|rules| rules.words),
         can_edit: profile::is_offered(&realm.row),
         can_move: new_address::is_offered(&realm.row),
+        factors: factor::are_available(view).then_some(OwnFactors::of(lang, &seen.factors(id)?)),
         identities: identities::lines(lang, &user.row, view.now()),
         can_link: signin::takes_certificates(view) && certificate::offered(visit).is_some(),
         sessions: seen.sessions(id)?.iter().map(|stored| SessionLine::of(lang, stored, session, view.now())).collect(),

@@ -12,7 +12,6 @@ use woad_identity::user::{self, CertificateIdentity, LinkError};
 use super::entrance::{Place, arrive};
 use super::presented::{Refusal, presented};
 use super::{Words, draw};
-use crate::account::RECENT_MS;
 use crate::error::PageError;
 use crate::visit::Visit;
 use crate::{language, page};
@@ -61,7 +60,7 @@ async fn enter(visit: &Visit) -> Result<Result<(Place, LiveSession), Response>, 
     };
     let session = visit.view(Freshness::Linearizable, |view| Ok((visit.session(view)?, view.now()))).await?;
     Ok(match session {
-        (Some(session), now) if now.0.saturating_sub(session.auth_time_ms()) <= RECENT_MS => Ok((place, session)),
+        (Some(session), now) if session.is_recent(now) => Ok((place, session)),
         (Some(_), _) => Err(page::see_other(&place.back("/login?done=again"))),
         (None, _) => Err(page::see_other(&place.back("/login"))),
     })

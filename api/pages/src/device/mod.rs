@@ -31,7 +31,7 @@ use crate::faults::Faults;
 use crate::shell::Shell;
 use crate::somebody_else::SomebodyElse;
 use crate::visit::Visit;
-use crate::{moment, page, rules};
+use crate::{factor, moment, page, rules};
 
 /// Characters of what was typed that are kept: more is no code.
 const MAX_TYPED: usize = 64;
@@ -131,6 +131,9 @@ async fn not_asked(visit: &Visit, typed: &str, why: NotAsked) -> Result<Response
         NotAsked::Refused(AuthorizeError::RulesUnsigned) => {
             let continuation = continuation(visit, typed).await?;
             return Ok(page::see_other(&rules::address(Some(&continuation))));
+        }
+        NotAsked::Refused(AuthorizeError::SecondFactor) => {
+            return Ok(page::see_other(&factor::step_up_address(&continuation(visit, typed).await?)));
         }
         NotAsked::Refused(_) => (StatusCode::FORBIDDEN, "device-refused"),
     };

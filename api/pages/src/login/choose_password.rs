@@ -114,7 +114,7 @@ fn sign_in_again(waiting: &Waiting) -> Response {
 }
 
 /// Signs the person in, or sends them to the next step.
-pub(super) async fn finish(
+pub(crate) async fn finish(
     visit: &Visit,
     pending: &OpaqueToken,
     onwards: Option<&Onwards>,

@@ -12,8 +12,10 @@ use crate::pending::Onwards;
 use crate::visit::Visit;
 
 /// Where people do what is missing.
-const fn page_of(missing: Obstacle) -> &'static str {
+pub(crate) const fn page_of(missing: Obstacle) -> &'static str {
     match missing {
+        Obstacle::FactorNotShown => "/login/factor",
+        Obstacle::FactorMissing => "/login/factor/new",
         Obstacle::TemporaryPassword => "/login/password",
         Obstacle::RulesUnsigned => "/login/rules",
         Obstacle::ProfileIncomplete => "/login/profile",

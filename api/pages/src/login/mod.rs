@@ -9,9 +9,9 @@ mod show;
 mod submit;
 
 pub(crate) use attempt::{begin, new_session, note, prove};
-pub(crate) use choose_password::{show as show_choice, submit as choose_password};
+pub(crate) use choose_password::{finish, show as show_choice, submit as choose_password};
 pub(crate) use complete_profile::{show as show_profile, submit as complete_profile};
-pub(crate) use go_on::go_on;
+pub(crate) use go_on::{go_on, page_of};
 pub(crate) use rules::{show as show_rules, submit as sign_rules};
 pub(crate) use show::{show, with_new_password};
 pub(crate) use submit::submit;
@@ -31,7 +31,7 @@ use crate::html::{around, inner_link};
 use crate::pending::{Onwards, Pending};
 use crate::shell::Shell;
 use crate::visit::Visit;
-use crate::{certificate, forgotten, page, support};
+use crate::{certificate, factor, forgotten, page, support};
 
 #[derive(Template)]
 #[template(path = "login.html")]
@@ -49,6 +49,8 @@ struct LoginTemplate {
     register: bool,
     /// Where the person can sign in with a certificate, if that is possible.
     certificate: Option<String>,
+    /// The same with a passkey.
+    passkey: Option<String>,
 }
 
 impl LoginTemplate {
@@ -70,12 +72,13 @@ struct Said {
 
 async fn draw(visit: &Visit, onwards: Option<Onwards>, said: Said) -> Result<Response, PageError> {
     let binding = visit.bind().await?;
-    let (shell, certificates) =
-        visit.view(Freshness::Local, |view| Ok((visit.shell(view)?, signin::takes_certificates(view)))).await?;
-    let certificate = (certificates && certificate::offered(visit).is_some()).then(|| match &onwards {
-        Some(onwards) => format!("/login/certificate?continue={}", onwards.text()),
-        None => "/login/certificate".to_owned(),
+    let read = visit.view(Freshness::Local, |view| {
+        Ok((visit.shell(view)?, signin::takes_certificates(view), factor::passkey_offered(visit, view)))
     });
+    let (shell, certificates, passkeys) = read.await?;
+    let query = onwards.as_ref().map(|onwards| format!("?continue={}", onwards.text())).unwrap_or_default();
+    let certificate =
+        (certificates && certificate::offered(visit).is_some()).then(|| format!("/login/certificate{query}"));
     let pending: Option<&Pending> = onwards.as_ref().and_then(Onwards::request);
     let leads_on = pending.is_some_and(|pending| pending.leads_on);
     let client = pending.and_then(|pending| pending.client_name.as_deref());
@@ -98,6 +101,7 @@ async fn draw(visit: &Visit, onwards: Option<Onwards>, said: Said) -> Result<Res
         forgot,
         register: !matches!(visit.call.realm.row.registration(), Ok(Admission::Off) | Err(_)),
         certificate,
+        passkey: passkeys.then(|| format!("/login/passkey{query}")),
         shell: Shell { failed: said.status.is_client_error(), help, ..shell },
     };
     let mut response = page::show_leading(said.status, &template, leads_on);

@@ -50,6 +50,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         Some("logout") => Some("login-signed-out"),
         Some("password") => Some("login-password-set"),
         Some("again") => Some("login-again"),
+        Some("over") => Some("login-over"),
         _ => None,
     };
     let hint = onwards.as_ref().and_then(Onwards::request).and_then(|pending| pending.request.login_hint());
