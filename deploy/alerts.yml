@@ -67,6 +67,11 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.job }} can't get rid of its mails: woadctl mail list tells why"}
+      - alert: WoadSignInsRefused
+        expr: sum by (job) (rate(woad_sign_ins_total{outcome=~"refused|throttled"}[10m])) * 60 > 30
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.job }} refuses over 30 sign-ins a minute: somebody may be guessing passwords or codes"}
       - alert: WoadEndsWait
         expr: max by (job) (woad_ends_waiting) > 0
         for: 5m

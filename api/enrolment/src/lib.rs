@@ -8,6 +8,7 @@
 mod day;
 pub mod digest;
 pub mod ending_membership;
+pub mod first_factor;
 pub mod forgotten_password;
 pub mod group_request;
 pub mod invitation;

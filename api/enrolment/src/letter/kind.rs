@@ -85,6 +85,25 @@ letters! {
     ForgottenPassword "forgotten-password" { "user": "mira", "link": LINK, "minutes": 60 },
     /// A password was set or changed.
     PasswordChanged "password-changed" { "user": "mira", "link": "https://iam.example.org/forgotten" },
+    /// Somebody has to add their first second factor, and opens this link before.
+    FactorConfirm "factor-confirm" {
+        "user": "mira",
+        "link": "https://iam.example.org/login/factor/mail/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7sZ9dHjE6uNaA",
+        "password_link": "https://iam.example.org/forgotten",
+    },
+    /// A second factor was added or removed, a recovery code was used, or a passkey may have been copied.
+    FactorsChanged "factors-changed" {
+        "user": "mira",
+        "added": true,
+        "removed": false,
+        "renewed": false,
+        "recovered": false,
+        "copied": false,
+        "link": "https://iam.example.org/account",
+        "help?": "help@example.org",
+    },
+    /// Somebody signed in to an account in a browser that had not signed in to it before.
+    NewBrowser "new-browser" { "user": "mira", "link": "https://iam.example.org/account" },
     /// Somebody wants to use this address for their account, and has to confirm it.
     AddressConfirm "address-confirm" {
         "link": "https://iam.example.org/account/email/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7sZ9dHjE6uNaA",

@@ -14,10 +14,42 @@ pub(super) enum What {
     Person { id: UserId, active: bool },
     /// A person has another password.
     Password(UserId),
+    /// Something happened to a person's second factors.
+    Factors(UserId, FactorNews),
+    /// A person signed in with a browser that they had not used before.
+    NewBrowser(UserId),
     /// An account was made one of a program, or one of a person.
     ServiceAccount(UserId),
     /// A client was suspended, or is no longer.
     Client { id: ClientId, active: bool },
+}
+
+/// What happened to second factors.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum FactorNews {
+    Added,
+    Removed,
+    /// There are new recovery codes.
+    Renewed,
+    /// A recovery code was used.
+    Recovered,
+    /// The counter of a passkey fell back.
+    Copied,
+}
+
+impl FactorNews {
+    pub(super) const ALL: [Self; 5] = [Self::Added, Self::Removed, Self::Renewed, Self::Recovered, Self::Copied];
+
+    /// The value of the mail that is true for it.
+    pub(super) const fn name(self) -> &'static str {
+        match self {
+            Self::Added => "added",
+            Self::Removed => "removed",
+            Self::Renewed => "renewed",
+            Self::Recovered => "recovered",
+            Self::Copied => "copied",
+        }
+    }
 }
 
 /// What of an event counts here.
@@ -52,7 +84,15 @@ impl What {
         }
         let person = || UserId::parse(&object).ok();
         let client = || ClientId::parse(&object).ok();
+        let is_of = |kind: &str| changes.get("kind").is_some_and(|known| known == kind);
+        let factors = |news| person().map(|id| Self::Factors(id, news));
         match what.as_ref() {
+            "user.add_factor" if is_of("recovery_codes") => factors(FactorNews::Renewed),
+            "user.add_factor" => factors(FactorNews::Added),
+            "user.remove_factor" => factors(FactorNews::Removed),
+            "user.use_recovery_code" => factors(FactorNews::Recovered),
+            "user.passkey_changed" if is_of("counter") => factors(FactorNews::Copied),
+            "session.start" if changes.get("new_browser").is_some() => person().map(Self::NewBrowser),
             "user.suspend" => Some(Self::Person { id: person()?, active: false }),
             "user.restore" => Some(Self::Person { id: person()?, active: true }),
             "client.disable" => Some(Self::Client { id: client()?, active: false }),

@@ -8,7 +8,7 @@ use woad_identity::realm::Realms;
 use woad_identity::user::Users;
 use woad_identity::{Caller, ClientId, domain};
 
-use super::event::What;
+use super::event::{FactorNews, What};
 use crate::letter::{self, Letter, Mailing, To, address};
 use crate::several::nth;
 
@@ -32,7 +32,11 @@ pub(super) fn send(
 ) -> Result<Result<(), OutboxError>, Abort> {
     let (notice, receivers) = match what {
         What::Client { id, active } => of_client(tx, realm, id, *active)?,
-        What::Person { id, .. } | What::Password(id) | What::ServiceAccount(id) => {
+        What::Person { id, .. }
+        | What::Password(id)
+        | What::Factors(id, _)
+        | What::NewBrowser(id)
+        | What::ServiceAccount(id) => {
             let Some(person) = domain::user::get(tx, &realm.key, *id)? else { return Ok(Ok(())) };
             (of_person(realm, &person, what), To::person(&person.row).into_iter().collect())
         }
@@ -52,17 +56,23 @@ pub(super) fn send(
 fn of_person(realm: &Stored<Realms>, person: &Stored<Users>, what: &What) -> Notice {
     let (user, id) = (&person.row.user_name, person.key.1);
     let page = |path| address(&realm.row, path);
+    let help = Some(&realm.row.support_mail).filter(|mail| !mail.is_empty());
     let (letter, values, about) = match what {
         What::Person { active: true, .. } => {
             (Letter::AccountRestored, json!({ "user": user, "link": page("/account") }), "status")
         }
         What::Password(_) => (Letter::PasswordChanged, json!({ "user": user, "link": page("/forgotten") }), "password"),
+        What::Factors(_, news) => {
+            let rest = [("user", json!(user)), ("link", json!(page("/account"))), ("help", json!(help))];
+            let values = FactorNews::ALL.map(|one| (one.name(), json!(one == *news))).into_iter().chain(rest);
+            (Letter::FactorsChanged, values.collect(), news.name())
+        }
+        What::NewBrowser(_) => (Letter::NewBrowser, json!({ "user": user, "link": page("/account") }), "browser"),
         What::ServiceAccount(_) => {
             let of_program = person.row.service_account;
             (Letter::AccountKind, json!({ "user": user, "service": of_program }), "kind")
         }
         What::Person { .. } | What::Client { .. } => {
-            let help = Some(&realm.row.support_mail).filter(|mail| !mail.is_empty());
             (Letter::AccountSuspended, json!({ "user": user, "help": help }), "status")
         }
     };

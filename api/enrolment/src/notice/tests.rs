@@ -144,3 +144,25 @@ fn owners_and_contacts_are_told_of_their_client() {
     world.decided(|tx| client::set_active(tx, &vo(), &id, false, &by()));
     assert_eq!(round(&world), ["client-status", "client-status"]);
 }
+
+#[test]
+fn people_are_told_of_their_second_factors() {
+    let world = world();
+    speak(&world, "en");
+    round(&world);
+    for what in ["user.add_factor", "user.remove_factor", "user.use_recovery_code"] {
+        world.commit(|tx| {
+            let (realm, caller) = (vo(), by());
+            woad_identity::domain::record(
+                tx,
+                &woad_identity::domain::proven(&realm, &caller),
+                what,
+                &ANNA.to_string(),
+                serde_json::Value::Null,
+            )
+            .unwrap();
+        });
+        world.pass(Duration::from_millis(1));
+        assert_eq!(round(&world), ["factors-changed"], "{what}");
+    }
+}
