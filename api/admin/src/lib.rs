@@ -254,6 +254,8 @@ fn with_people(operations: Operations) -> Operations {
         .with(user::UNLINK_ACCOUNT, users::identity::unlink)
         .with(user::SET_PASSWORD, users::password::set)
         .with(user::CREATE_LINK, users::password::create_link)
+        .with(user::FACTORS, users::factors::list)
+        .with(user::RESET_FACTORS, users::factors::reset)
         .with(user::SESSIONS, users::sessions::list)
         .with(user::END_SESSIONS, users::sessions::end_all)
         .with(user::END_SESSION, users::sessions::end)

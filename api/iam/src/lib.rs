@@ -13,6 +13,7 @@ mod audit;
 mod aup;
 mod client;
 mod config;
+mod factors;
 mod fields;
 mod group;
 mod group_requests;
@@ -66,6 +67,7 @@ pub fn routes() -> Routes<Services> {
         approved::operations,
         scopes::operations,
         policy::operations,
+        factors::operations,
         password::operations,
         password_reset::operations,
         audit::operations,

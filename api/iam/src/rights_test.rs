@@ -40,6 +40,12 @@ fn rows() -> Vec<Row> {
     vec![
         // First: further down Mira becomes a reader, whom the people's administrator can't change.
         row("PUT", "/iam/account/{mira}/endTime", [O, O, O, O, X, O, X], WRITE, 200, json!({ "endTime": null })),
+        row("DELETE", "/iam/authenticator-app/reset/{mira}", [O, O, O, O, X, O, X], WRITE, 200, none()),
+        row("GET", "/iam/multi-factor-settings", [X, X, X, X, X, X, X], "", 200, none()),
+        row("GET", "/iam/multi-factor-settings/{mira}", [O, X, X, X, X, O, X], READ, 200, none()),
+        row("POST", "/iam/authenticator-app/enable?code=none", [X, X, X, X, X, X, X], SELF, 409, none()),
+        row("PUT", "/iam/authenticator-app/add-secret", [X, X, X, X, X, X, X], SELF, 200, none()),
+        row("POST", "/iam/authenticator-app/disable?code=none", [X, X, X, X, X, X, X], SELF, 409, none()),
         row("GET", "/iam/me/authorities", [X, X, X, X, X, X, X], SELF, 200, none()),
         row("GET", "/actuator/info", [X, X, X, X, X, X, X], "", 200, none()),
         row("GET", "/iam/group_requests", [X, X, X, X, X, X, X], "", 200, none()),

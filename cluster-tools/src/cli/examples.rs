@@ -94,6 +94,8 @@ pub(super) const EXAMPLES: &[&str] = &[
     "woadctl user set-password alice",
     "woadctl user set-password alice --temporary",
     "woadctl user link alice --ttl 30m",
+    "woadctl user factors alice",
+    "woadctl user factors alice --reset",
     "woadctl user sessions alice",
     "woadctl user sessions alice --end-all",
     "woadctl group create atlas/production --description 'Runs the jobs'",

@@ -3,6 +3,7 @@
 pub(crate) mod batch;
 pub(crate) mod create;
 pub(crate) mod erasure;
+pub(crate) mod factors;
 mod fields;
 pub(crate) mod held_end_dates;
 #[cfg(test)]

@@ -85,10 +85,12 @@ fn refusal(lang: Lang, refused: &IssueRefused, about_person: bool) -> Option<Str
         IssueRefused::Grant(_) if about_person => "rules-of-access-why-no-people",
         IssueRefused::Grant(_) | IssueRefused::PublicClient => "rules-of-access-why-not-itself",
         IssueRefused::UserGone => "rules-of-access-no-person",
+        IssueRefused::SecondFactor => "rules-of-access-why-factor",
         IssueRefused::TooLarge => "rules-of-access-why-too-large",
         IssueRefused::Stopped(stopped) => match stopped.by {
             Obstacle::Suspended => "rules-of-access-why-suspended",
             Obstacle::Ended => "rules-of-access-why-ended",
+            Obstacle::FactorNotShown | Obstacle::FactorMissing => "rules-of-access-why-factor",
             Obstacle::TemporaryPassword => "rules-of-access-why-password",
             Obstacle::RulesUnsigned => "rules-of-access-why-unsigned",
             Obstacle::ProfileIncomplete => "rules-of-access-why-profile",

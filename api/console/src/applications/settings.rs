@@ -116,6 +116,7 @@ pub(super) fn knowledge(profile: Profile) -> impl Iterator<Item = Setting> {
 pub(super) fn folded(vouches: bool) -> Vec<Setting> {
     let mut all = settings! {
         Field("approved_for_everybody"), Tick, "applications-everybody", "applications-everybody-hint", can_be_approved;
+        Field("require_second_factor"), Tick, "applications-factor", "applications-factor-hint", asks_people;
         Scope("offline_access"), Tick, "applications-stays", "applications-stays-hint", asks_people;
         Field("contacts"), Lines, "client-form-contacts", "client-form-contacts-hint", asks_people;
         Field("client_uri"), Line("url"), "client-form-home", "client-form-home-hint", asks_people;

@@ -57,7 +57,7 @@ pub(super) async fn draw(
         // Whoever may not change them gets no form.
         visitor.see(view, sheet.right(&realm)?)?;
         let logo = realm::logo(view, &realm.key)?.map(|logo| logo.revision);
-        Ok((visitor.shell(view, Place::Settings)?, sheet.inputs(lang, &realm)?, logo))
+        Ok((visitor.shell(view, Place::Settings)?, sheet.inputs(lang, view, &realm)?, logo))
     });
     let (shell, stored, logo) = found.await?;
     let inputs = stored.into_iter().map(|input| {
@@ -114,7 +114,11 @@ fn refused(sheet: &Sheet, changes: &[Change], error: &UpdateRealmError) -> Refus
         _ => None,
     };
     let first = || changes.first().map(|change| change.field.clone()).unwrap_or_default();
-    named.unwrap_or_else(|| Refused { field: first(), message: "register-wrong" })
+    let message = match error {
+        UpdateRealmError::ShutsOutAdministrators => "settings-factor-shuts-out",
+        _ => "register-wrong",
+    };
+    named.unwrap_or_else(|| Refused { field: first(), message })
 }
 
 /// `POST /settings/{sheet}`.
@@ -128,7 +132,7 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let said = |refused: Refused| Faults::one(refused.field, lang.text(refused.message));
     let done = visitor.transact(|tx| {
         let realm = here(tx, &visitor)?;
-        let changes = match changes(lang, visitor.form(), sheet.inputs(lang, &realm)?) {
+        let changes = match changes(lang, visitor.form(), sheet.inputs(lang, tx, &realm)?) {
             Ok(changes) => changes,
             Err(faults) => return Ok(TxDecision::NoWrite(Err(faults))),
         };

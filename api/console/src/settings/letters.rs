@@ -8,6 +8,9 @@ pub(super) fn name(lang: Lang, letter: Letter) -> String {
     lang.text(match letter {
         Letter::ForgottenPassword => "settings-letter-forgotten-password",
         Letter::PasswordChanged => "settings-letter-password-changed",
+        Letter::FactorConfirm => "settings-letter-factor-confirm",
+        Letter::FactorsChanged => "settings-letter-factors-changed",
+        Letter::NewBrowser => "settings-letter-new-browser",
         Letter::AddressConfirm => "settings-letter-address-confirm",
         Letter::AddressChanged => "settings-letter-address-changed",
         Letter::AccountCreated => "settings-letter-account-created",

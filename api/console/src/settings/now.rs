@@ -4,7 +4,7 @@ use raft_store_core::{Abort, Stored, View};
 use woad_frame::moment::{day, span};
 use woad_frame::shell::organisation;
 use woad_frame::text::Lang;
-use woad_identity::realm::{Admission, Realm, Realms, Registrants};
+use woad_identity::realm::{Admission, Realm, Realms, Registrants, SecondFactorFor};
 use woad_identity::rules::Rules;
 use woad_identity::voms;
 
@@ -24,6 +24,7 @@ pub(super) fn of_sheet(lang: Lang, sheet: &str, realm: &Stored<Realms>) -> Resul
             Admission::Approval => "settings-registration-approval-hint",
             Admission::Open => "settings-registration-open-hint",
         }),
+        "second-factor" => second_factor(lang, row)?,
         "fields" => match asked_words(lang, row).as_slice() {
             [] => lang.text("settings-fields-none"),
             asked => lang.with("settings-fields-now", "fields", lang.list(asked)),
@@ -35,6 +36,17 @@ pub(super) fn of_sheet(lang: Lang, sheet: &str, realm: &Stored<Realms>) -> Resul
         "leaving" => leaving(lang, row),
         _ => language(lang, row),
     })
+}
+
+fn second_factor(lang: Lang, row: &Realm) -> Result<String, Abort> {
+    let groups = (!row.second_factor_groups.is_empty()).then_some("settings-factor-groups-now");
+    let others = match row.second_factor_for()? {
+        SecondFactorFor::Nobody => groups.is_none().then_some("settings-factor-nobody-hint"),
+        SecondFactorFor::Administrators => Some("settings-factor-administrators-hint"),
+        SecondFactorFor::Roles => Some("settings-factor-roles-hint"),
+        SecondFactorFor::Everybody => Some("settings-factor-everybody-hint"),
+    };
+    Ok(others.into_iter().chain(groups).map(|key| lang.text(key)).collect::<Vec<_>>().join(" "))
 }
 
 fn leaving(lang: Lang, row: &Realm) -> String {

@@ -102,8 +102,16 @@ pub(super) fn right(realm: &Stored<Realms>, settings: &[Setting]) -> Result<Righ
 }
 
 /// The fields for these settings, with what is stored.
-pub(super) fn inputs(lang: Lang, realm: &Stored<Realms>, settings: &[Setting]) -> Result<Vec<Input>, Abort> {
-    let all = stored(realm)?;
+pub(super) fn inputs(
+    lang: Lang,
+    read: &impl Read,
+    realm: &Stored<Realms>,
+    settings: &[Setting],
+) -> Result<Vec<Input>, Abort> {
+    let mut all = stored(realm)?;
+    // These are stored by id.
+    let names = realm.row.second_factor_groups().full_names(read, &realm.key)?;
+    all.insert("second_factor_groups".to_owned(), names.join(", ").into());
     let input = |setting: &Setting| {
         let now = text(all.get(setting.name));
         Input {

@@ -90,6 +90,24 @@ pub(super) const SHEETS: &[Sheet] = &[
             setting("default_groups", "settings-default-groups", "settings-groups-hint", Kind::Groups),
         ]),
     },
+    Sheet {
+        name: "second-factor",
+        title: "factor-heading",
+        asks: Asks::Settings(&[
+            setting(
+                "second_factor_for",
+                "settings-factor-for",
+                "",
+                Kind::One(&[
+                    ("nobody", "settings-factor-nobody", "settings-factor-nobody-hint"),
+                    ("administrators", "settings-factor-administrators", "settings-factor-administrators-hint"),
+                    ("roles", "settings-factor-roles", "settings-factor-roles-hint"),
+                    ("everybody", "settings-factor-everybody", "settings-factor-everybody-hint"),
+                ]),
+            ),
+            setting("second_factor_groups", "settings-factor-groups", "settings-groups-hint", Kind::Groups),
+        ]),
+    },
     Sheet { name: "fields", title: "settings-fields", asks: Asks::Needs },
     Sheet { name: "own-profile", title: "settings-own", asks: Asks::Own },
     Sheet {
@@ -136,9 +154,9 @@ impl Sheet {
     }
 
     /// Its fields, with what is stored.
-    pub(super) fn inputs(&self, lang: Lang, realm: &Stored<Realms>) -> Result<Vec<Input>, Abort> {
+    pub(super) fn inputs(&self, lang: Lang, read: &impl Read, realm: &Stored<Realms>) -> Result<Vec<Input>, Abort> {
         match self.asks {
-            Asks::Settings(settings) => setting::inputs(lang, realm, settings),
+            Asks::Settings(settings) => setting::inputs(lang, read, realm, settings),
             Asks::Needs => Ok(profile::needs(lang, &realm.row)),
             Asks::Own => Ok(profile::own(lang, &realm.row)),
         }

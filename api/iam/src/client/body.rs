@@ -116,6 +116,8 @@ pub(super) struct ClientBody {
     #[serde(deserialize_with = "given")]
     approved_for_everybody: Option<bool>,
     #[serde(deserialize_with = "given")]
+    require_second_factor: Option<bool>,
+    #[serde(deserialize_with = "given")]
     requests_per_minute: Option<u32>,
     #[serde(deserialize_with = "given")]
     id_token_signed_response_alg: Option<String>,
@@ -204,6 +206,7 @@ impl ClientBody {
             introspect_own_audience_only: self.introspect_own_audience_only,
             rfc9068_access_tokens: self.rfc9068_access_tokens,
             approved_for_everybody: self.approved_for_everybody,
+            require_second_factor: self.require_second_factor,
             requests_per_minute: self.requests_per_minute,
             id_token_signed_response_alg: self.id_token_signed_response_alg,
             userinfo_signed_response_alg: self.userinfo_signed_response_alg,

@@ -65,6 +65,7 @@ async fn a_client_is_made_shown_and_deleted() {
         "introspect_own_audience_only": false,
         "rfc9068_access_tokens": false,
         "approved_for_everybody": false,
+        "require_second_factor": false,
         "id_token_signed_response_alg": "RS256",
         "client_secret_expires_at": 0,
     });

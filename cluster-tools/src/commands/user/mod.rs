@@ -2,6 +2,7 @@
 
 mod access;
 mod erasure;
+mod factors;
 mod fields;
 mod held_end_dates;
 mod identity;
@@ -86,6 +87,8 @@ pub(crate) enum Command {
     SetPassword(access::SetPasswordArgs),
     /// Print a page's URL, good once, where the person sets their password.
     Link(access::LinkArgs),
+    /// List a person's second factors, or remove them all for somebody who has lost them.
+    Factors(factors::FactorArgs),
     /// List a person's sessions, or end them.
     Sessions(access::SessionArgs),
 }
@@ -227,6 +230,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
         Command::SetPassword(args) => return access::set_password(operator, &args).await,
         Command::Link(args) => return access::link(operator, &args).await,
         Command::HeldEndDates(args) => return held_end_dates::run(operator, &args).await,
+        Command::Factors(args) => return factors::run(operator, &args).await,
         Command::Sessions(args) => return access::sessions(operator, &args).await,
         Command::Show(user) => user.ask(&SHOW, &[]),
         Command::Suspend(user) => user.ask(&SUSPEND, &[]),

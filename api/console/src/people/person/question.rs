@@ -35,6 +35,7 @@ pub(super) const MANAGER: &str = "manager";
 const fn words(step: Step) -> Option<(&'static str, &'static str)> {
     Some(match step {
         Step::MailLink | Step::ShowLink | Step::RemoveAttribute | Step::RemoveLabel => return None,
+        Step::ResetFactors => ("person-ask-reset-factors", "person-reset-factors"),
         Step::EndAccess => ("person-ask-end-access", "account-session-end-all"),
         Step::Withdraw => ("person-ask-withdraw", "person-withdraw"),
         Step::AddCertificate => ("person-ask-certificate", "person-add"),
@@ -55,6 +56,7 @@ const fn words(step: Step) -> Option<(&'static str, &'static str)> {
 /// What a step means for the person.
 const fn meaning(step: Step) -> Option<&'static str> {
     Some(match step {
+        Step::ResetFactors => "person-means-reset-factors",
         Step::EndAccess => "person-means-end-access",
         Step::Withdraw => "person-means-withdraw",
         Step::RemoveCertificate | Step::RemoveKey | Step::RemoveLogin => "person-means-unlink",

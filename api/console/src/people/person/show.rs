@@ -13,7 +13,8 @@ use woad_frame::visitor::Visitor;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::Right;
-use woad_identity::obstacle::{self, Obstacle, Way};
+use woad_identity::obstacle::{self, Obstacle};
+use woad_identity::session::Amr;
 use woad_identity::user::Users;
 
 use super::section::{Button, Section};
@@ -44,8 +45,9 @@ fn notice(
 ) -> Result<Option<(String, Option<Button>)>, Abort> {
     let (lang, id) = (visitor.lang(), person.key.1);
     let day = |ms: u64| moment::day(lang, ms).words;
-    Ok(match obstacle::between(view, person, Way::Password)? {
-        None => None,
+    Ok(match obstacle::after(view, person, &[Amr::Password, Amr::OneTimePassword])? {
+        None | Some(Obstacle::FactorNotShown) => None,
+        Some(Obstacle::FactorMissing) => Some((lang.text("person-needs-factor"), None)),
         Some(Obstacle::Suspended) => {
             let words = lang.with("person-suspended", "day", day(person.row.status_changed_ms));
             let back = may(visitor, view, Right::ChangePerson(id))?;

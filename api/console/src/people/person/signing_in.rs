@@ -5,9 +5,9 @@ use woad_enrolment::forgotten_password;
 use woad_frame::client_words;
 use woad_frame::moment;
 use woad_frame::visitor::Visitor;
-use woad_identity::ClientId;
 use woad_identity::access::Right;
 use woad_identity::user::{Certificate, DistinguishedName, LinkedIdentity, SshKey, Users};
+use woad_identity::{ClientId, UserId};
 
 use super::may;
 use super::section::{Button, Line, Section};
@@ -18,7 +18,25 @@ fn called(label: &str, otherwise: &str) -> String {
     if label.is_empty() { otherwise.to_owned() } else { label.to_owned() }
 }
 
-/// Their password, certificates, keys, and logins elsewhere.
+/// Their second factors; `None`: they have none.
+fn factors(visitor: &Visitor, view: &View<'_>, id: UserId) -> Result<Option<Line>, Abort> {
+    let (lang, all) = (visitor.lang(), visitor.see(view, Right::ReadPerson(id))?.factors(id)?);
+    if all.is_empty() {
+        return Ok(None);
+    }
+    let app = all.app.iter().map(|_| lang.text("factor-app"));
+    let passkeys = (!all.passkeys.is_empty()).then(|| lang.with("person-passkeys", "count", all.passkeys.len()));
+    let reset = may(visitor, view, Right::ResetFactors(id))?
+        .then(|| Button::step(lang.text("person-reset-factors"), id, Step::ResetFactors, &[]));
+    Ok(Some(Line {
+        what: lang.text("factor-heading"),
+        details: app.chain(passkeys).collect(),
+        buttons: reset.into_iter().collect(),
+        ..Line::default()
+    }))
+}
+
+/// Their password, second factors, certificates, keys, and logins elsewhere.
 pub(super) fn identities(visitor: &Visitor, view: &View<'_>, person: &Stored<Users>) -> Result<Section, Abort> {
     let (lang, id, row, now) = (visitor.lang(), person.key.1, &person.row, view.now());
     let seen = visitor.see(view, Right::ReadPerson(id))?;
@@ -71,6 +89,7 @@ pub(super) fn identities(visitor: &Visitor, view: &View<'_>, person: &Stored<Use
             ..Line::default()
         }
     };
+    lines.extend(factors(visitor, view, id)?);
     lines.extend(row.certificates.iter().map(certificate));
     lines.extend(row.ssh_keys.iter().map(key));
     lines.extend(row.linked.iter().map(login));

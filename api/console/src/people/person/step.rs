@@ -34,6 +34,8 @@ steps! {
     MailLink "mail-link",
     /// Shows such a link, to be passed on.
     ShowLink "show-link",
+    /// Removes all their second factors.
+    ResetFactors "reset-factors",
     /// Signs them out everywhere.
     EndAccess "end-access",
     /// Takes an application's access to their data back.

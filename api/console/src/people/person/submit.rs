@@ -23,7 +23,7 @@ use woad_identity::user::{
     self, Attribute, CertificateIdentity, Label, LinkError, LinkedIdentity, NewCertificate, NewSshKey, Provenance,
     PublicKey, Users,
 };
-use woad_identity::{ClientId, DomainError, GroupId, UserId, consent, erasure, rules, session};
+use woad_identity::{ClientId, DomainError, GroupId, UserId, consent, erasure, factor, rules, session};
 
 use super::question::{self, CERTIFICATE, DAY, GROUP, ISSUER, KEY, KIND, MANAGER, NAME, ROLE, SUBJECT, VALUE};
 use super::step::Step;
@@ -269,6 +269,10 @@ async fn take(visitor: &Visitor, person: &Stored<Users>, step: Step) -> Result<T
             let done =
                 run(visitor, |tx, realm| Ok(role::withdraw(tx, &realm.key, role, Holder::Person(id), caller).step()?));
             (None, "person-done-role-withdrawn", done.await?)
+        }
+        Step::ResetFactors => {
+            let _had_none = visitor.transact(|tx| factor::reset(tx, visitor.realm(), id, caller)).await?;
+            (None, "person-done-reset-factors", Ok(()))
         }
         Step::EndAccess => {
             let done = run(visitor, |tx, realm| {

@@ -1,0 +1,62 @@
+//! The second factors of a user.
+
+use axum::Json;
+use schemars::JsonSchema;
+use serde::Serialize;
+use woad_http::Problem;
+use woad_identity::factor;
+use woad_identity::step::Step;
+
+use super::{change, read};
+use crate::call::Call;
+
+/// An authenticator app or a passkey.
+#[derive(Serialize, JsonSchema)]
+struct FactorView {
+    /// `app` or `passkey`.
+    kind: &'static str,
+    /// What the person calls a passkey.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    name: String,
+    /// Whether it signs them in without a password.
+    signs_in_alone: bool,
+    /// Whether it is an app whose codes are refused after too many wrong ones.
+    blocked: bool,
+    created_ms: u64,
+    /// Absent: it was never used.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    used_ms: Option<u64>,
+}
+
+/// A person's second factors.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct FactorList {
+    factors: Vec<FactorView>,
+    /// How many recovery codes they have left.
+    recovery_codes: usize,
+}
+
+pub(crate) async fn list(call: Call) -> Result<Json<FactorList>, Problem> {
+    let all = read(&call, |seen, user| seen.factors(user.key.1)).await?;
+    let app = all.app.iter().map(|app| FactorView {
+        kind: "app",
+        name: String::new(),
+        signs_in_alone: false,
+        blocked: app.failures >= factor::MAX_FAILURES,
+        created_ms: app.created_ms,
+        used_ms: Some(app.used_ms),
+    });
+    let passkeys = all.passkeys.iter().map(|one| FactorView {
+        kind: "passkey",
+        name: one.label.clone(),
+        signs_in_alone: one.signs_in_alone,
+        blocked: false,
+        created_ms: one.created_ms,
+        used_ms: Some(one.used_ms).filter(|at| *at != 0),
+    });
+    Ok(Json(FactorList { factors: app.chain(passkeys).collect(), recovery_codes: all.recovery_codes.len() }))
+}
+
+pub(crate) async fn reset(call: Call) -> Result<(), Problem> {
+    change(&call, |tx, realm, id| Ok(factor::reset(tx, &realm.key, id, &call.caller).step()?)).await.map(drop)
+}
