@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use serde_json::json;
+use woad_test_authenticator::App;
 use woad_tests::{
     Application, Browser, Client, Cluster, Endpoint, Kind, Middle, Node, PASSWORD, Person, Realm, Scim, Service, Site,
 };
@@ -86,6 +87,7 @@ pub(crate) struct World {
     confidential: Application,
     service: Service,
     people: Vec<(Person, Browser)>,
+    with_app: Option<(Person, App)>,
     /// Names that may have been given to people: I2.
     pub(crate) names: BTreeSet<String>,
     runs: usize,
@@ -123,7 +125,11 @@ impl World {
             confidential.code(&mut browser, &person, SCOPE).await?;
             people.push((person, browser));
         }
-        let names = people.iter().map(|(person, _)| person.user_name.clone()).collect();
+        let careful = Person::create(admin, &realm, "careful").await?;
+        let mut browser = Browser::new(&ends, &realm.issuer);
+        public.code(&mut browser, &careful, SCOPE).await?;
+        let names = people.iter().map(|(person, _)| person).chain([&careful]).map(|it| it.user_name.clone()).collect();
+        let with_app = crate::traffic::add_app(&mut browser).await?.map(|app| (careful, app));
         let monitor = Monitor::start(&cluster.nodes);
         Ok(Self {
             cluster,
@@ -137,6 +143,7 @@ impl World {
             confidential,
             service,
             people,
+            with_app,
             names,
             runs: 0,
         })
@@ -164,6 +171,7 @@ impl World {
             confidential: self.confidential.clone(),
             service: self.service.clone(),
             people,
+            with_app: self.with_app.clone(),
             run: self.runs,
         })
     }

@@ -8,6 +8,7 @@ mod certificate;
 mod chromium;
 mod console;
 mod dev;
+mod factors;
 mod gallery;
 mod joining;
 mod jupyterhub;

@@ -10,14 +10,15 @@ use serde_json::json;
 use tempfile::TempDir;
 use woad_tests::raw::Raw;
 use woad_tests::{
-    Client, Cluster, FalseClock, HOST, Realm, Site, SmallDisk, Writers, eventually, free_address, not_exercised, sized,
+    Browser, Client, Cluster, FalseClock, HOST, Realm, Site, SmallDisk, Writers, eventually, free_address,
+    not_exercised, sized,
 };
 
 use crate::monitoring::save_in;
 use crate::prometheus::{PATIENCE, Prometheus, Waits};
 
 /// The alerts that are caused here.
-pub(crate) const CAUSED: [&str; 14] = [
+pub(crate) const CAUSED: [&str; 15] = [
     "WoadBackupOld",
     "WoadCertificateEnds",
     "WoadClockWrong",
@@ -32,6 +33,7 @@ pub(crate) const CAUSED: [&str; 14] = [
     "WoadNodeSealed",
     "WoadOverloaded",
     "WoadPeerCertificateEnds",
+    "WoadSignInsRefused",
 ];
 const DAY: i64 = 24 * 3600;
 /// So far back are all clocks at first: then certificates that nobody renews, and backups, are old as soon as they are right.
@@ -102,6 +104,22 @@ impl World {
             (ends.len() == 11 && ends.iter().all(|one| one.get("until_ms").is_some())).then_some(())
         };
         eventually("all are warned", 2 * PATIENCE, warned).await.map(drop)
+    }
+
+    /// Somebody guesses passwords until it is noticed.
+    async fn guess(&self) -> Result<()> {
+        let guesses = async {
+            let mut browser = Browser::at(&self.cluster.node(0)?.https, &self.realm.issuer);
+            let mut page = browser.open("/login").await?;
+            loop {
+                page = browser.log_in(page, "alice", "a guess").await?;
+                tokio::time::sleep(Duration::from_millis(50)).await;
+            }
+        };
+        tokio::select! {
+            failed = guesses => failed,
+            fired = self.prometheus.fires(&["WoadSignInsRefused"], PATIENCE) => fired,
+        }
     }
 
     /// More requests than a node answers at once, whose last byte never comes.
@@ -193,6 +211,7 @@ async fn every_other_alert_fires_for_what_it_is_named_after() -> Result<()> {
         return Ok(());
     }
     let Some(mut world) = World::new().await? else { return Ok(()) };
+    world.guess().await?;
     world.neglect().await?;
 
     // A folder that is put back to what it was before the others went on.

@@ -6,6 +6,7 @@ use std::net::{IpAddr, Ipv4Addr};
 use anyhow::{Context as _, Result, bail, ensure};
 use bytes::Bytes;
 use serde_json::{Value, json};
+use woad_test_authenticator::{Algorithm, Passkey};
 use woad_tests::{Answer, Application, Browser, Client, DeviceCodes, Endpoint, Kind, PASSWORD, Page, Person, TestVo};
 use woad_tests::{Tokens, eventually};
 
@@ -22,6 +23,7 @@ const READS: std::time::Duration = std::time::Duration::from_secs(20);
 enum Held {
     Nothing,
     Browser(Browser),
+    Passkey(Box<Passkey>),
     Link(String),
     Code(String),
     Device(DeviceCodes),
@@ -44,6 +46,12 @@ struct Ways {
 fn answered(answer: &Answer) -> Result<bool> {
     ensure!([200, 204, 400, 401, 403, 409, 410].contains(&answer.status), "{} {}", answer.status, answer.body);
     Ok(answer.status < 300)
+}
+
+/// Sends the first form of a page, with the answer of a passkey.
+async fn answer_with(browser: &mut Browser, page: &Page, passkey: &mut Passkey) -> Result<Page> {
+    let answer = passkey.answer(&page.answer()?.body);
+    browser.submit(&answer.iter().fold(page.form("csrf")?, |form, (name, value)| form.with(name, value))).await
 }
 
 impl Ways {
@@ -96,6 +104,27 @@ impl Ways {
         self.portal.sign_in(&mut self.browser(), self.there(), person, SCOPE).await
     }
 
+    /// Node 3 under the issuer's name, at which alone passkeys work.
+    fn browser_at_issuer(&self) -> Result<Browser> {
+        let (cluster, issuer) = (&self.world.cluster, &self.world.realm.issuer);
+        Ok(Browser::at(
+            &Endpoint::behind_proxy(cluster.nodes[2].https_address, cluster.authority.pem(), issuer)?,
+            issuer,
+        ))
+    }
+
+    /// Gives somebody a passkey in place of any that they have.
+    async fn passkey(&self, person: &Person) -> Result<Passkey> {
+        let admin = &self.world.cluster.nodes[1].admin;
+        admin.send("DELETE", &self.user(person, "/factors"), "application/json", Bytes::new()).await?;
+        let mut browser = self.browser_at_issuer()?;
+        let page = browser.open("/account/factors/add").await?;
+        let page = browser.log_in(page, &person.user_name, &person.password).await?;
+        let mut passkey = Passkey::new(&self.world.realm.issuer, Algorithm::Es256);
+        answer_with(&mut browser, &page, &mut passkey).await?.answer()?.clone().expect(200)?;
+        Ok(passkey)
+    }
+
     /// Gives somebody what they need for a way.
     async fn prepare(&self, way: &str, person: &Person) -> Result<Held> {
         let admin = &self.world.cluster.nodes[1].admin;
@@ -103,6 +132,7 @@ impl Ways {
             "password" | "certificate" | "password-grant" | "certificate-grant" | "voms-proxy" | "vo-members" => {
                 Held::Nothing
             }
+            "passkey" => Held::Passkey(Box::new(self.passkey(person).await?)),
             "pending-sign-in" => {
                 let body = json!({ "password": PASSWORD, "temporary": true }).to_string();
                 let path = self.user(person, "/password");
@@ -154,6 +184,12 @@ impl Ways {
                     return Ok(false);
                 }
                 let page = browser.submit(&page.form("csrf")?).await?;
+                Ok(matches!(page, Page::Shown { path, .. } if path == "/home"))
+            }
+            ("passkey", Held::Passkey(mut passkey)) => {
+                let mut browser = self.browser_at_issuer()?;
+                let page = browser.open("/login/passkey").await?;
+                let page = answer_with(&mut browser, &page, &mut passkey).await?;
                 Ok(matches!(page, Page::Shown { path, .. } if path == "/home"))
             }
             ("pending-sign-in", Held::Browser(mut browser)) => {

@@ -1,5 +1,5 @@
-//! I6, I7 and I8: a refresh token, a code, a device code or a service's assertion is good once. A confidential client that presents
-//! its refresh token again within the grace gets the same successor, and a device that polls again the same refresh token.
+//! I6, I7 and I8: a refresh token, a code, a device code, a service's assertion or the code of a second factor is good once. A
+//! confidential client that presents its refresh token again within the grace gets the same successor, and a device that polls again the same refresh token.
 
 use std::collections::BTreeSet;
 
@@ -13,6 +13,8 @@ pub(crate) enum Kind {
     Code,
     /// A service's assertion.
     Assertion,
+    /// The code of an authenticator app, or a recovery code.
+    Factor,
     /// A public client's refresh token.
     Strict,
     /// A confidential client's.
@@ -70,10 +72,14 @@ impl Presented {
                 "I7",
                 format!("an assertion presented {times} times was taken {} times", given.len()),
             )),
+            Kind::Factor if given.len() > 1 => Some(Violation::new(
+                "I7",
+                format!("a second factor's code presented {times} times signed in {} times", given.len()),
+            )),
             Kind::Device if given.iter().collect::<BTreeSet<_>>().len() > 1 => {
                 Some(Violation::new("I8", format!("a device code presented {times} times gave several refresh tokens")))
             }
-            Kind::Code | Kind::Assertion | Kind::Strict | Kind::Graceful | Kind::Device => None,
+            Kind::Code | Kind::Assertion | Kind::Factor | Kind::Strict | Kind::Graceful | Kind::Device => None,
         }
     }
 }
@@ -95,6 +101,7 @@ mod tests {
         assert_eq!(check(Kind::Code, &[one.clone(), one.clone()]), Some("I7"));
         assert_eq!(check(Kind::Assertion, &[one.clone(), Answered::Refused]), None);
         assert_eq!(check(Kind::Assertion, &[one.clone(), one.clone()]), Some("I7"));
+        assert_eq!(check(Kind::Factor, &[one.clone(), one.clone()]), Some("I7"));
         assert_eq!(check(Kind::Strict, &[one.clone(), one.clone()]), Some("I6"));
         assert_eq!(check(Kind::Graceful, &[one.clone(), one.clone()]), None);
         assert_eq!(check(Kind::Device, &[one.clone(), one.clone(), Answered::Refused]), None);

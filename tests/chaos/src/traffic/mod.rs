@@ -1,6 +1,7 @@
 //! The workload: what an organisation's programs and people do all day, at every node, and what came of each request.
 
 mod asking;
+mod factors;
 mod people;
 mod record;
 mod registers;
@@ -15,8 +16,10 @@ use std::time::Duration;
 use anyhow::{Context as _, Result};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
+use woad_test_authenticator::App;
 use woad_tests::{Application, Browser, Client, Endpoint, Person, Realm, Scim, Service};
 
+pub(crate) use factors::add_app;
 pub(crate) use people::person;
 use record::Asked;
 pub(crate) use record::{Book, Records, timed};
@@ -49,6 +52,8 @@ pub(crate) struct Parties {
     pub(crate) service: Service,
     /// Who is signed in, with a browser each.
     pub(crate) people: Vec<(Person, Browser)>,
+    /// Who has a second factor; `None`: the cluster has none yet.
+    pub(crate) with_app: Option<(Person, App)>,
     /// Counts runs of the workload, so that names are never used twice.
     pub(crate) run: usize,
 }
@@ -105,6 +110,9 @@ impl Traffic {
             tasks.spawn(actor.clone().revokes(place.number));
             tasks.spawn(actor.clone().makes_people(place.number));
             tasks.spawn(actor.clone().registers(place.number));
+        }
+        if let Some((person, app)) = parties.with_app.clone() {
+            tasks.spawn(actor.clone().shows_factors(person, app));
         }
         let mut people = parties.people.iter();
         if let Some((person, browser)) = people.next() {

@@ -30,7 +30,7 @@ fn answered(answer: &Result<Answer>) -> Answered {
 }
 
 impl Actor {
-    fn note(&self, kind: Kind, presented: &str, span: Span, answered: &Answered) {
+    pub(super) fn note(&self, kind: Kind, presented: &str, span: Span, answered: &Answered) {
         let mut book = self.book.open();
         let entry = Presented { kind, answers: Vec::new() };
         book.presented.entry(presented.to_owned()).or_insert(entry).answers.push((span, answered.clone()));

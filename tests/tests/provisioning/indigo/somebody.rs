@@ -50,11 +50,11 @@ async fn looks_around(dashboard: &Program, person: &Person) -> Result<()> {
     ] {
         dashboard.get(class, &path).await?;
     }
-    // It reads these bodies, and takes them for "no second factor" and "no usage policy".
-    for path in ["/iam/multi-factor-settings/", "/iam/aup"] {
-        let answer = dashboard.send("GET", path, Sends::Nothing).await?;
-        ensure!(answer.status == 404 && answer.json().is_ok(), "{path}: {} {}", answer.status, answer.body);
-    }
+    let answer = dashboard.send("GET", "/iam/multi-factor-settings/", Sends::Nothing).await?;
+    ensure!(answer.json()?["authenticatorAppActive"] == false, "{} {}", answer.status, answer.body);
+    // It reads this body, and takes it for "no usage policy".
+    let answer = dashboard.send("GET", "/iam/aup", Sends::Nothing).await?;
+    ensure!(answer.status == 404 && answer.json().is_ok(), "{} {}", answer.status, answer.body);
     Ok(())
 }
 

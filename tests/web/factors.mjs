@@ -1,0 +1,94 @@
+// Somebody adds an app and a passkey, signs in with each at other nodes, loses both, and comes back by a recovery code.
+// The passkey is Chromium's virtual authenticator.
+
+import { createHmac } from 'node:crypto';
+
+import { asked, done, ensure, turn } from './conversation.mjs';
+import { keyboard } from './keyboard.mjs';
+import { closed, look as lookAt, person } from './looking.mjs';
+
+/** What an app with this key shows so many steps from now. */
+function code(key, steps) {
+  const bits = [...key.replaceAll(' ', '')].map((c) => 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567'.indexOf(c).toString(2).padStart(5, '0'));
+  const seed = Buffer.from(bits.join('').match(/.{8}/g).map((byte) => parseInt(byte, 2)));
+  const step = Buffer.alloc(8);
+  step.writeBigUInt64BE(BigInt(Math.floor(Date.now() / 30000) + steps));
+  const tag = createHmac('sha1', seed).update(step).digest();
+  return String((tag.readUInt32BE(tag[19] & 15) & 0x7fffffff) % 1e6).padStart(6, '0');
+}
+
+const page = await person();
+const keys = keyboard(page);
+const devices = await page.context().newCDPSession(page);
+await devices.send('WebAuthn.enable');
+const options = { protocol: 'ctap2', transport: 'internal', hasResidentKey: true, hasUserVerification: true, isUserVerified: true };
+const { authenticatorId } = await devices.send('WebAuthn.addVirtualAuthenticator', { options });
+
+/** Looks at the page, and goes on at another node. */
+async function look(name) {
+  await lookAt(page, name);
+  await turn();
+}
+
+async function anew() {
+  await page.context().clearCookies();
+  await page.goto(new URL('/account', asked.issuer).href);
+}
+
+async function withPassword() {
+  await anew();
+  await keys.type('User name', asked.user);
+  await keys.type('Password', asked.password);
+  await keys.enter();
+}
+
+const isIn = async () => ensure(new URL(page.url()).pathname === '/account', `not signed in: ${await keys.here()}`);
+
+await withPassword();
+await keys.follow('Add a second factor');
+await look('new');
+const key = await page.locator('#seed').innerText();
+await keys.type('Six-digit code', code(key, 0));
+await keys.enter();
+await look('recovery-codes');
+const recovery = await page.locator('.recovery code').allInnerTexts();
+await keys.follow('I have saved them');
+
+await keys.follow('Add a second factor');
+await keys.type('Its name', 'Laptop');
+await keys.push('Add a passkey');
+await keys.says('The second factor is added.');
+await look('account');
+
+await withPassword();
+await keys.type('Six-digit code', code(key, 1));
+await keys.enter();
+await isIn();
+await turn();
+
+await withPassword();
+await keys.push('Use a passkey');
+await isIn();
+
+await anew();
+await keys.follow('Sign in with a passkey');
+await look('passkey');
+await keys.push('Use a passkey');
+await isIn();
+
+// A device that does not know its person gives nothing.
+await devices.send('WebAuthn.setUserVerified', { authenticatorId, isUserVerified: false });
+await anew();
+await keys.follow('Sign in with a passkey');
+await page.getByRole('button', { name: 'Use a passkey' }).click();
+await page.getByText('The passkey was cancelled').waitFor();
+
+await devices.send('WebAuthn.removeVirtualAuthenticator', { authenticatorId });
+await withPassword();
+await keys.unfold('Lost your device?');
+await look('lost');
+await keys.type('Recovery code', recovery[4]);
+await keys.enter();
+await keys.says('9 recovery codes are left.');
+
+done({ screenshots: await closed(() => false), secrets: [key.replaceAll(' ', ''), ...recovery] });
