@@ -47,7 +47,7 @@ pub use joining::{
 };
 pub use people::{group, obstacle, own_data, role, user, voms};
 pub use realms::{realm, restore, settings};
-pub use signing_in::{continuation, csrf, factor, link, logout, password, pending, session, signin};
+pub use signing_in::{backchannel, continuation, csrf, factor, link, logout, password, pending, session, signin};
 pub use tables::{late_indexes, tables};
 pub use tokens::{
     audience, authorize, code, consent, device, direct, discovery, exchange, grant, keys, policy, realm_scope, refresh,

@@ -6,9 +6,9 @@ use raft_store_core::{Abort, Declared, IndexId, MarkerId, SetId, Table, TableId,
 use crate::erasure::Search;
 use crate::ids::{RealmId, UserId};
 use crate::{
-    audit, client, code, consent, device, ending, erasure, exchange, factor, figures, group, group_request, invitation,
-    keys, last_use, letter_text, link, mail_count, outbox, password, pending, policy, realm, realm_scope, refresh,
-    refusal, registration, restore, role, rules, session, settings, signin, token, user, voms,
+    audit, backchannel, client, code, consent, device, ending, erasure, exchange, factor, figures, group,
+    group_request, invitation, keys, last_use, letter_text, link, mail_count, outbox, password, pending, policy, realm,
+    realm_scope, refresh, refusal, registration, restore, role, rules, session, settings, signin, token, user, voms,
 };
 
 /// What a table holds of people, and what becomes of it when one of them is deleted.
@@ -131,6 +131,8 @@ tables! {
     158 SECOND_FACTORS: factor::SecondFactors => Removed(1, |tx, realm, user, _| factor::purge(tx, realm, user)),
     159 NEW_APPS: factor::NewApps => Ending,
     160 USED_CHALLENGES: factor::UsedChallenges => Nobody,
+    // For two weeks, so that clients are told also of a deletion.
+    161 SESSION_CLIENTS: backchannel::SessionClients => Ending,
 }
 
 /// Indexes that came to tables with records.
@@ -181,6 +183,7 @@ pub(crate) const CONSENTS_BY_CLIENT: IndexId = IndexId(170);
 pub(crate) const CLIENTS_WITH_HOME_PAGE: IndexId = IndexId(171);
 pub(crate) const ERASED_BY_MARK: IndexId = IndexId(164);
 pub(crate) const ERASURES_UNDER_WAY: IndexId = IndexId(165);
+pub(crate) const LOGOUTS_DUE: IndexId = IndexId(172);
 
 pub(crate) const ALL_REALMS: SetId = SetId(100);
 pub(crate) const REALM_SETTINGS: SetId = SetId(101);

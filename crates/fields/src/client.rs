@@ -41,6 +41,11 @@ macro_rules! client_fields {
             #[stored(string repeated, tag = "32", since = 1, limits = redirects)]
             post_logout_redirect_uris: Vec<String>,
 
+            /// Where it is told that a person's session has ended (OpenID Connect Back-Channel Logout).
+            #[shown(label = "told of logouts at", option = "backchannel-logout-uri", value = Text("URL"))]
+            #[stored(string, tag = "78", since = 3, limits = server)]
+            backchannel_logout_uri: String,
+
             /// Lifetime of its access tokens, as 1h; 0 for the realm's.
             #[shown(label = "access token lifetime", option = "access-token-lifetime" | "access-token-seconds", value = Seconds)]
             #[stored(uint32, tag = "14", since = 1, limits = at_most(|realm| realm.max_access_token_seconds))]

@@ -1,5 +1,6 @@
 //! From a proof of who somebody is to a session in their browser, and its end.
 
+pub mod backchannel;
 pub mod continuation;
 pub mod csrf;
 pub mod factor;

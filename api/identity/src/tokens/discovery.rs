@@ -112,6 +112,10 @@ fn fixed(realm: &Realm, level: Level, known: &[KnownScope]) -> Value {
         // Without it, clients would assume `true` (OpenID Connect Discovery §3).
         "request_uri_parameter_supported": false,
     });
+    if let (true, Some(members)) = (level >= Level::PEOPLE, document.as_object_mut()) {
+        members.insert("backchannel_logout_supported".to_owned(), true.into());
+        members.insert("backchannel_logout_session_supported".to_owned(), true.into());
+    }
     if let (true, Some(members)) = (takes_certificates, document.as_object_mut()) {
         let url = |path| endpoint(&format!("https://{}", realm.certificate_host), path);
         let mut aliases = json!({

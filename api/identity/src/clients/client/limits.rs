@@ -32,6 +32,11 @@ pub(super) fn page(uri: &str, _: &Realm) -> Verdict {
     must(uri.is_empty() || uris::is_page(uri), "a URL of at most 2048 bytes")
 }
 
+/// An address that nodes send requests to.
+pub(super) fn server(uri: &str, _: &Realm) -> Verdict {
+    must(uri.is_empty() || (uris::is_key_source(uri) && !uri.contains('#')), "an https URL without fragment")
+}
+
 pub(super) fn redirects(all: &[String], _: &Realm) -> Verdict {
     let be = "at most 100: https, http on loopback, or a scheme of the program's own; without fragment";
     must(all.len() <= MAX_LIST && all.iter().all(|uri| uris::is_redirect(uri)), be)

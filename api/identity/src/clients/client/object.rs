@@ -73,6 +73,8 @@ pub struct ClientObject {
     pub rfc9068_access_tokens: bool,
     pub approved_for_everybody: bool,
     pub require_second_factor: bool,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub backchannel_logout_uri: String,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requests_per_minute: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -157,6 +159,7 @@ pub fn object(id: &ClientId, row: &Client) -> Result<ClientObject, Abort> {
         rfc9068_access_tokens: row.rfc9068_access_tokens,
         approved_for_everybody: row.approved_for_everybody,
         require_second_factor: row.require_second_factor,
+        backchannel_logout_uri: row.backchannel_logout_uri.clone(),
         requests_per_minute: non_zero(row.requests_per_minute),
         id_token_signed_response_alg: id_token_alg,
         userinfo_signed_response_alg: row.userinfo_alg()?.map(IdTokenAlg::name),

@@ -49,6 +49,24 @@ pub struct Webhook {
     pub key: Vec<u8>,
 }
 
+/// A POST request that tells a client of [the end of a session](crate::backchannel). Its token is made anew for each attempt.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+#[prost(skip_debug)]
+pub struct Logout {
+    /// The client's address for it.
+    #[prost(string, tag = "1")]
+    pub url: String,
+    /// The client.
+    #[prost(string, tag = "2")]
+    pub client: String,
+    /// The person's id.
+    #[prost(string, tag = "3")]
+    pub user: String,
+    /// The session.
+    #[prost(string, tag = "4")]
+    pub sid: String,
+}
+
 /// What a message says.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Content {
@@ -56,6 +74,8 @@ pub enum Content {
     Mail(Mail),
     /// See [`Webhook`].
     Webhook(Webhook),
+    /// See [`Logout`]. It is sent and listed as a webhook.
+    Logout(Logout),
 }
 
 macro_rules! hidden {
@@ -67,7 +87,7 @@ macro_rules! hidden {
         }
     )*};
 }
-hidden!(Mail Webhook);
+hidden!(Mail Webhook Logout);
 
 /// The form in which contents are sealed.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -76,6 +96,8 @@ struct Encoded {
     mail: Option<Mail>,
     #[prost(message, optional, tag = "2")]
     webhook: Option<Webhook>,
+    #[prost(message, optional, tag = "3")]
+    logout: Option<Logout>,
 }
 
 impl Content {
@@ -84,7 +106,7 @@ impl Content {
     pub const fn kind(&self) -> Kind {
         match self {
             Self::Mail(_) => Kind::Mail,
-            Self::Webhook(_) => Kind::Webhook,
+            Self::Webhook(_) | Self::Logout(_) => Kind::Webhook,
         }
     }
 
@@ -101,14 +123,16 @@ impl Content {
                 (mail.text.len() + mail.html.len(), mail.to.clone())
             }
             Self::Webhook(webhook) => (webhook.body.len() + webhook.key.len(), server(&webhook.url)?),
+            Self::Logout(logout) => (0, server(&logout.url)?),
         };
         if length > MAX_CONTENT_BYTES { Err(OutboxError::TooLarge) } else { Ok(receiver) }
     }
 
     pub(super) fn write(&self, tx: &mut Tx<'_>, at: &MessageKey) -> Result<(), Abort> {
         let encoded = match self.clone() {
-            Self::Mail(mail) => Encoded { mail: Some(mail), webhook: None },
-            Self::Webhook(webhook) => Encoded { mail: None, webhook: Some(webhook) },
+            Self::Mail(mail) => Encoded { mail: Some(mail), ..Encoded::default() },
+            Self::Webhook(webhook) => Encoded { webhook: Some(webhook), ..Encoded::default() },
+            Self::Logout(logout) => Encoded { logout: Some(logout), ..Encoded::default() },
         };
         let Sealed(sealed) = tx.seal::<Contents>(at, &encoded.encode_to_vec())?;
         // Cannot fail with `Taken`: the table has no unique index.
@@ -122,7 +146,11 @@ pub(super) fn read(read: &impl Read, at: &MessageKey) -> Result<Option<Content>,
     let Some(stored) = read.get::<Contents>(at)? else { return Ok(None) };
     let plain = read.open::<Contents>(at, &Sealed(stored.row.sealed))?;
     let encoded = Encoded::decode(plain.as_slice()).map_err(|_| Abort::corrupt("content of a message"))?;
-    Ok(encoded.mail.map(Content::Mail).or(encoded.webhook.map(Content::Webhook)))
+    Ok(encoded
+        .mail
+        .map(Content::Mail)
+        .or(encoded.webhook.map(Content::Webhook))
+        .or(encoded.logout.map(Content::Logout)))
 }
 
 /// Scheme, host and port of an https address without credentials.

@@ -24,7 +24,7 @@ mod record;
 mod tests;
 
 pub use attempt::{NotDue, Outcome, Sender, claim, end, give_up, resolve};
-pub use content::{Content, Mail, Webhook};
+pub use content::{Content, Logout, Mail, Webhook};
 pub use decide::{DecideError, discard, retry, test};
 pub use due::{InOutbox, Turns, count, interrupted, is_full, is_mail_stuck, note_full, turns};
 pub use list::{Shown, find, list, show};

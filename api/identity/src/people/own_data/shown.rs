@@ -177,13 +177,13 @@ shown! {
     Session {
         created_ms, auth_time_ms, last_seen_ms, idle_end_ms, absolute_end_ms, amr = methods(amr), address, user_agent,
         separate,
-        - user born_revision
+        - inherited_sid user born_revision
     }
     Evidence { method = methods(&[*method]), at_ms, }
     RefreshFamily { grant, rotated_ms, created_ms, expires_ms, - current previous seed }
     Grant {
         client_id, scope, audience, auth_time_ms, amr = methods(amr), actors,
-        - user born_revision audience_open service
+        - user born_revision audience_open service sid
     }
     Consent { approvals, exchange, }
     Approval { redirect_uri, scope, expires_ms, given_ms, for_everybody, }

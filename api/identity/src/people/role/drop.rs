@@ -7,7 +7,7 @@ use super::kind::{Holder, Role};
 use super::record::GivenRoles;
 use crate::access::Allowed;
 use crate::ids::RealmId;
-use crate::user::UserNotBefore;
+use crate::user;
 
 /// Takes back a role that was given with [`GivenRoles`]; says whether there was one.
 pub(crate) fn drop_given(
@@ -22,7 +22,7 @@ pub(crate) fn drop_given(
     }
     let what = match holder {
         Holder::Person(person) => {
-            tx.touch::<UserNotBefore>(&(realm.clone(), person));
+            user::end_access(tx, &(realm.clone(), person))?;
             "user.withdraw_role"
         }
         Holder::Group(_) => "group.withdraw_role",

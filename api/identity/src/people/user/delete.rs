@@ -2,7 +2,8 @@
 
 use raft_store_core::{Abort, Read, Stored, Table as _, TableId, Tx, TxDecision, View};
 
-use super::record::{Status, User, UserNotBefore, Users, UsersBeingDeleted};
+use super::end_access::end_access;
+use super::record::{Status, User, Users, UsersBeingDeleted};
 use super::update::forget_addresses;
 use super::{administrators, lookup, status};
 use crate::access::{self, Caller, Right};
@@ -111,7 +112,7 @@ pub(crate) fn bury(tx: &mut Tx<'_>, person: &Stored<Users>) -> Result<(), Abort>
         modified_ms: now_ms,
         ..User::default()
     };
-    tx.touch::<UserNotBefore>(&person.key);
+    end_access(tx, &person.key)?;
     // Cannot fail with `Taken`: what is left has neither a name nor an identity.
     let _ = tx.put::<Users>(person.key.clone(), row)?;
     Ok(())

@@ -3,7 +3,8 @@
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::{Value, json};
 
-use super::record::{Status, User, UserNotBefore, Users};
+use super::end_access::end_access;
+use super::record::{Status, User, Users};
 use super::{administrators, lookup, update};
 use crate::access::{self, Allowed, Caller, Right};
 use crate::domain_error::{Class, Refusal};
@@ -80,7 +81,7 @@ pub(super) fn change(
     if wanted == Status::Active {
         ending::begin_anew(tx, &(realm.clone(), id), row)?;
     } else {
-        tx.touch::<UserNotBefore>(&(realm.clone(), id));
+        end_access(tx, &(realm.clone(), id))?;
     }
     let what = match wanted {
         Status::Active => "user.restore",
@@ -118,7 +119,7 @@ pub fn set_end_time(
     let was_out = lookup::has_ended(&stored.row, tx.now()) && !ending::works_on(tx, &stored)?;
     let works_on = ending::begin_anew(tx, &stored.key, &mut row)?;
     if was_out || (lookup::has_ended(&row, tx.now()) && !works_on) {
-        tx.touch::<UserNotBefore>(&stored.key);
+        end_access(tx, &stored.key)?;
     }
     allowed.record(tx, "user.set_end_time", &id.to_string(), json!({ "end_time_ms": end_ms }))?;
     written(tx, stored.key, row)
@@ -154,7 +155,7 @@ pub fn set_authority(
         if authority == Authority::Administrator && administrators::is_last(tx, realm, &stored)? {
             return refuse(StatusError::LastAdministrator);
         }
-        tx.touch::<UserNotBefore>(&stored.key);
+        end_access(tx, &stored.key)?;
     }
     let what = if granted { "user.grant_authority" } else { "user.withdraw_authority" };
     allowed.record(tx, what, &id.to_string(), json!({ "authority": name }))?;

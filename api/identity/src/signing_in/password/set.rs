@@ -8,7 +8,7 @@ use super::record::{Passwords, put, write};
 use crate::access::{self, Allowed, Caller, Right};
 use crate::domain_error::{Class, Refusal};
 use crate::ids::{RealmId, UserId};
-use crate::user::{self, UserNotBefore};
+use crate::user;
 use crate::{Decided, refuse};
 
 /// There is no such user.
@@ -102,7 +102,7 @@ pub fn set_temporary(
     }
     let now = tx.now().0;
     write(tx, realm, user, hash, (now, true))?;
-    tx.touch::<UserNotBefore>(&(realm.clone(), user));
+    user::end_access(tx, &(realm.clone(), user))?;
     allowed.record(tx, "user.set_password", &user.to_string(), json!({"temporary": true}))?;
     Ok(TxDecision::Commit(Ok(())))
 }
@@ -116,7 +116,7 @@ pub(crate) fn change(
     allowed: &Allowed<'_>,
 ) -> Result<(), Abort> {
     put(tx, realm, user, hash, tx.now().0)?;
-    tx.touch::<UserNotBefore>(&(realm.clone(), user));
+    user::end_access(tx, &(realm.clone(), user))?;
     allowed.record(tx, "user.set_password", &user.to_string(), Value::Null)
 }
 
@@ -133,7 +133,7 @@ pub fn remove(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, caller: &Caller) -
     if !tx.delete::<Passwords>(&at)? {
         return refuse(NoPassword::None);
     }
-    tx.touch::<UserNotBefore>(&at);
+    user::end_access(tx, &at)?;
     allowed.record(tx, "user.remove_password", &user.to_string(), Value::Null)?;
     Ok(TxDecision::Commit(Ok(())))
 }

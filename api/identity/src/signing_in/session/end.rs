@@ -9,8 +9,8 @@ use crate::access::{self, Allowed, Caller, Right};
 use crate::domain_error::{Class, Refusal};
 use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
-use crate::user::UserNotBefore;
-use crate::{Decided, refuse};
+use crate::user;
+use crate::{Decided, backchannel, refuse};
 
 /// There is no such session.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -40,6 +40,8 @@ fn remove(
     allowed: &Allowed<'_>,
 ) -> Decided<(), NoSuchSession> {
     tx.delete::<Sessions>(&session.key)?;
+    let own = session.row.sid(&session.key.1);
+    backchannel::end(tx, &(session.key.0.clone(), session.row.user()?), |sid| sid == own)?;
     let changes = json!({"session": SessionId::of(&session.key.1).to_string()});
     allowed.record(tx, what, &session.row.user()?.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
@@ -82,17 +84,22 @@ pub fn end_all_access(
         tx.delete::<Sessions>(&session.key)?;
     }
     // Needed even without a session: applications keep their access without one.
-    tx.touch::<UserNotBefore>(&(realm.clone(), user));
+    user::end_access(tx, &(realm.clone(), user))?;
     allowed.record(tx, "user.end_access", &user.to_string(), json!({"sessions": counted}))?;
     Ok(TxDecision::Commit(counted))
 }
 
-/// Ends a person's sessions, all or all but one. What applications hold stays.
+/// Ends a person's sessions, all or all but one. The tokens that applications hold stay.
 pub(crate) fn end_others(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, but: Option<&TokenHash>) -> Result<(), Abort> {
-    for session in records(tx, realm, user)?.iter().filter(|session| Some(&session.key.1) != but) {
-        tx.delete::<Sessions>(&session.key)?;
+    let mut stays = None;
+    for session in records(tx, realm, user)? {
+        if Some(&session.key.1) == but {
+            stays = Some(session.row.sid(&session.key.1));
+        } else {
+            tx.delete::<Sessions>(&session.key)?;
+        }
     }
-    Ok(())
+    backchannel::end(tx, &(realm.clone(), user), |sid| Some(sid) != stays.as_deref())
 }
 
 /// Removes at most `limit` sessions of a user who is being deleted; returns how many.

@@ -56,6 +56,12 @@ impl LiveSession {
         SessionId::of(&self.hash)
     }
 
+    /// What clients call it. That stays the same when its person signs in again in the same browser, or shows a second factor.
+    #[must_use]
+    pub fn sid(&self) -> String {
+        self.row.sid(&self.hash)
+    }
+
     /// The hash of the session's token, under which the session is stored.
     #[must_use]
     pub const fn hash(&self) -> &TokenHash {

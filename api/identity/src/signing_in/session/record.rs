@@ -2,6 +2,7 @@
 
 use raft_store_core::{Abort, Index, IndexId, Set, SetId, Table, TableId, Through, Timestamp};
 
+use super::list::SessionId;
 use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
 use crate::tables;
@@ -128,6 +129,9 @@ pub struct Session {
     /// Each proof, where they were not all given at `auth_time_ms`: see [`Self::evidence`].
     #[prost(message, repeated, tag = "11")]
     pub separate: Vec<Evidence>,
+    /// The `sid` of the session that it took the place of, when its person signed in again; empty: it is its own public name.
+    #[prost(string, tag = "12")]
+    pub inherited_sid: String,
 }
 
 impl Session {
@@ -137,6 +141,11 @@ impl Session {
     /// When the record holds no id.
     pub fn user(&self) -> Result<UserId, Abort> {
         <[u8; 16]>::try_from(self.user.as_slice()).map(UserId).map_err(|_| Abort::corrupt("session user"))
+    }
+
+    /// What clients call the session that is stored under this hash.
+    pub(super) fn sid(&self, hash: &TokenHash) -> String {
+        if self.inherited_sid.is_empty() { SessionId::of(hash).to_string() } else { self.inherited_sid.clone() }
     }
 
     /// How they proved who they are.

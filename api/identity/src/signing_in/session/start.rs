@@ -5,8 +5,9 @@ use std::net::IpAddr;
 use raft_store_core::{Abort, Read, Stored, Tx};
 
 use super::list::records;
-use super::live::LiveSession;
+use super::live::{LiveSession, live};
 use super::record::{Amr, Evidence, Session, Sessions};
+use crate::backchannel;
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::user::Users;
@@ -40,7 +41,13 @@ pub(crate) fn begin(
     earlier: &[Evidence],
 ) -> Result<LiveSession, Abort> {
     let now = tx.now();
+    let mut inherited_sid = String::new();
     if let Some(old) = old {
+        match live(tx, &realm.key, old)? {
+            Ok(before) if before.user().key == user.key => inherited_sid = before.sid(),
+            Ok(before) => backchannel::end(tx, &before.user().key, |sid| sid == before.sid())?,
+            Err(_) => {}
+        }
         tx.delete::<Sessions>(&(realm.key.clone(), *old))?;
     }
     let held = records(tx, &realm.key, user.key.1)?;
@@ -56,6 +63,7 @@ pub(crate) fn begin(
         born_revision: tx.revision().0,
         address: seed.address.map(|address| address.to_string()).unwrap_or_default(),
         user_agent: printable(&seed.user_agent),
+        inherited_sid,
         ..Session::default()
     };
     let fresh = seed.amr.iter().map(|amr| Evidence::new(*amr, now));

@@ -23,11 +23,12 @@ fn bytes_of_each_record() {
         address: "192.0.2.1".into(),
         user_agent: "Browser/1".into(),
         separate: vec![Evidence { method: 1, at_ms: 7 }],
+        inherited_sid: "before".into(),
     };
     let attempt = LoginAttempt { count: 1, fresh: 2, next_ms: 3, counted_ms: 4, expires_ms: 5, reported: true };
     let link =
         OneTimeLink { user: vec![1; 16], kind: 2, created_ms: 1, expires_ms: 2, born_revision: 3, proves: Vec::new() };
-    let usual = Session { separate: Vec::new(), ..session.clone() };
+    let usual = Session { separate: Vec::new(), inherited_sid: String::new(), ..session.clone() };
     let pending = PendingSignIn {
         user: vec![1; 16],
         ends_ms: 1,

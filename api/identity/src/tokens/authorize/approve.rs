@@ -14,7 +14,7 @@ use crate::consent::{self, Remember};
 use crate::opaque::OpaqueToken;
 use crate::realm::Realms;
 use crate::scope::ScopeList;
-use crate::{Decided, refuse};
+use crate::{Decided, backchannel, refuse};
 
 /// What the user approved on the consent page.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -78,6 +78,10 @@ pub fn approve(
         let (user, client) = (granted.grant.user()?, &granted.ask.client.key.1);
         let at = consent::Place { user, client, redirect_uri: &granted.target.registered };
         consent::note_unasked(tx, &realm.key, &at, &granted.ask.scopes)?;
+    }
+    if !granted.grant.sid.is_empty() {
+        let person = (realm.key.clone(), granted.grant.user()?);
+        backchannel::note(tx, &person, &granted.grant.sid, &granted.ask.client.key.1)?;
     }
     let (request, now) = (arrival.request, tx.now());
     let code = OpaqueToken::from_random(&seed.code);

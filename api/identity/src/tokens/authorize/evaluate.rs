@@ -185,7 +185,8 @@ pub(super) fn evaluate_with(
         && !request.prompts().has(Prompt::Consent)
         && (client.row.approved_for_everybody || consent::covers(read, &realm.key, &at, &scopes)?);
     let audience = request.audience();
-    let grant = Grant::new(read, &client.key.1, session, &scopes, &audience);
+    let sid = if client.row.backchannel_logout_uri.is_empty() { String::new() } else { session.sid() };
+    let grant = Grant { sid, ..Grant::new(read, &client.key.1, session, &scopes, &audience) };
     let ask = ConsentAsk {
         client,
         redirect_uri: target.uri.clone(),

@@ -137,6 +137,7 @@ pub fn redeem(
         amr: amr.iter().map(|amr| amr.stored()).collect(),
         born_revision: tx.revision().0,
         actors,
+        sid: String::new(),
     };
     let refresh = refresh::begin(tx, realm, client.record(), presented.grant, held, presented.secret)?;
     Ok(TxDecision::Commit(answer(Some(refresh))))

@@ -22,6 +22,7 @@ fn bytes_of_each_record() {
         audience_open: true,
         service: String::new(),
         actors: Vec::new(),
+        sid: String::new(),
     };
     let exchanged =
         Grant { client_id: "fts".into(), service: "rucio".into(), actors: vec!["fts".into()], ..Grant::default() };

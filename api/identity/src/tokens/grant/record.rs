@@ -41,6 +41,9 @@ pub struct Grant {
     /// Who acts for the user or the service, the latest first: the token was exchanged. Empty: the user allowed it.
     #[prost(string, repeated, tag = "10")]
     pub actors: Vec<String>,
+    /// The session that it was given in, for a client that is [told of its end](crate::backchannel); else empty.
+    #[prost(string, tag = "11")]
+    pub sid: String,
 }
 
 impl Grant {
@@ -63,6 +66,7 @@ impl Grant {
             audience_open: audience.is_open(),
             service: String::new(),
             actors: Vec::new(),
+            sid: String::new(),
         }
     }
 

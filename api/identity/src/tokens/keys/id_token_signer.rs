@@ -155,18 +155,31 @@ impl IdTokenSigner {
                 signer.sign_by(self.alg, &BASE64_URL_SAFE_NO_PAD.encode(header), claims_json)?
             }
             By::Key(signer) => signer.sign_jwt_of(Typ::Absent, claims_json)?,
-            By::Secret(secret) => self.by_secret(secret, claims_json),
+            By::Secret(secret) => {
+                let header = BASE64_URL_SAFE_NO_PAD.encode(format!(r#"{{"alg":"{}"}}"#, self.alg.name()));
+                self.by_secret(secret, &header, claims_json)
+            }
         };
         Ok(Some(token))
     }
 
-    fn by_secret(&self, secret: &[u8], claims_json: &[u8]) -> String {
+    /// A compact JWS of another kind than an ID token, with this `typ`.
+    pub(crate) fn sign_as(&self, typ: &str, claims_json: &[u8]) -> Result<String, SignError> {
+        let kid = self.kid().map(|kid| format!(r#""kid":"{kid}","#)).unwrap_or_default();
+        let header = BASE64_URL_SAFE_NO_PAD.encode(format!(r#"{{{kid}"alg":"{}","typ":"{typ}"}}"#, self.alg.name()));
+        match &self.by {
+            By::Key(signer) if self.alg.is_rsa_variant() => signer.sign_by(self.alg, &header, claims_json),
+            By::Key(signer) => signer.sign_under(&header, claims_json),
+            By::Secret(secret) => Ok(self.by_secret(secret, &header, claims_json)),
+        }
+    }
+
+    fn by_secret(&self, secret: &[u8], header: &str, claims_json: &[u8]) -> String {
         let alg = match self.alg {
             IdTokenAlg::Hs384 => hmac::HMAC_SHA384,
             IdTokenAlg::Hs512 => hmac::HMAC_SHA512,
             _ => hmac::HMAC_SHA256,
         };
-        let header = BASE64_URL_SAFE_NO_PAD.encode(format!(r#"{{"alg":"{}"}}"#, self.alg.name()));
         let mut token = format!("{header}.{}", BASE64_URL_SAFE_NO_PAD.encode(claims_json));
         let tag = hmac::sign(&hmac::Key::new(alg, secret), token.as_bytes());
         token.push('.');

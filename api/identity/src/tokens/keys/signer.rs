@@ -125,7 +125,12 @@ impl Signer {
     /// # Errors
     /// When the machine's cryptography fails.
     pub fn sign_jwt_of(&self, typ: Typ, claims_json: &[u8]) -> Result<String, SignError> {
-        self.sign(self.header(typ), &RSA_PKCS1_SHA256, claims_json)
+        self.sign_under(self.header(typ), claims_json)
+    }
+
+    /// The same with any header, encoded.
+    pub(super) fn sign_under(&self, header: &str, claims_json: &[u8]) -> Result<String, SignError> {
+        self.sign(header, &RSA_PKCS1_SHA256, claims_json)
     }
 
     /// The same with another algorithm of this RSA key, and the header for it, encoded.

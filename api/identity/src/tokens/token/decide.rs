@@ -143,6 +143,8 @@ pub struct Permit {
     pub(super) require_auth_time: bool,
     /// Whether the access token is one of RFC 9068.
     pub(super) rfc9068: bool,
+    /// `sid` of the ID token; empty: it has none.
+    pub(super) sid: String,
     pub(super) now: Timestamp,
     pub(super) revision: Revision,
 }
@@ -211,6 +213,11 @@ impl SignedIn {
 }
 
 impl Permit {
+    /// The same for an ID token that names this session; empty: none.
+    pub(crate) fn in_session(self, sid: &str) -> Self {
+        Self { sid: sid.to_owned(), ..self }
+    }
+
     /// The scopes that were granted.
     #[must_use]
     pub const fn scopes(&self) -> &ScopeList {
@@ -344,6 +351,7 @@ pub(super) fn decide_on(
         },
         require_auth_time: client.require_auth_time,
         rfc9068: client.rfc9068_access_tokens,
+        sid: String::new(),
         now: read.now(),
         revision: read.revision(),
     }))

@@ -17,8 +17,8 @@ use crate::realm::Realms;
 /// Longest ID token, in bytes. It travels in a response's body and tells a person's groups whether they are asked for
 /// or not, so that more than an access token's limit must do: people in hundreds of groups sign in too.
 pub(crate) const MAX_ID_TOKEN_BYTES: usize = 64 * 1024;
-/// Claims that only access tokens have: a token with one of them is no ID token.
-const ACCESS_TOKEN_CLAIMS: [&str; 2] = ["client_id", "scope"];
+/// Claims that only access tokens and logout tokens have: a token with one of them is no ID token.
+const FOREIGN_CLAIMS: [&str; 3] = ["client_id", "scope", "events"];
 
 /// Claims of an ID token beside those that were permitted.
 #[derive(Clone, Copy)]
@@ -69,6 +69,8 @@ struct Claims<'a> {
     acr: Option<&'static str>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     amr: Vec<&'static str>,
+    #[serde(skip_serializing_if = "str::is_empty")]
+    sid: &'a str,
     #[serde(flatten)]
     personal: Map<String, Value>,
 }
@@ -124,6 +126,7 @@ pub(super) fn claims(permit: &Permit, auth_time: bool, tie: Tie<'_>) -> Result<V
         at_hash: tie.at_hash,
         acr: signed_in.acr(),
         amr: signed_in.amr(),
+        sid: &permit.sid,
         personal,
     };
     // Claims hold strings, numbers and objects of these, so writing them cannot fail.
@@ -183,7 +186,7 @@ pub fn verify_id_token(
         Err(fault) => return Ok(Err(fault)),
     };
     Ok(verified.and_then(|claims| {
-        let foreign = ACCESS_TOKEN_CLAIMS.iter().any(|name| claims.rest.contains_key(*name));
+        let foreign = FOREIGN_CLAIMS.iter().any(|name| claims.rest.contains_key(*name));
         if foreign || claims.kid != kid {
             return Err(TokenFault::Malformed);
         }

@@ -46,6 +46,7 @@ pub struct Metadata {
     pub userinfo_signed_response_alg: Option<String>,
     pub subject_type: Option<String>,
     pub sector_identifier_uri: Option<String>,
+    pub backchannel_logout_uri: Option<String>,
     pub software_statement: Option<String>,
 }
 
@@ -115,6 +116,7 @@ impl Metadata {
             code_challenge_method: text(&self.code_challenge_method),
             id_token_signed_response_alg: text(&self.id_token_signed_response_alg),
             userinfo_signed_response_alg: Some(self.userinfo_alg(level).to_owned()),
+            backchannel_logout_uri: Some(self.backchannel_logout_uri(level).to_owned()),
             ..ClientPatch::default()
         };
         Ok(Ok((patch, refused)))
@@ -125,6 +127,13 @@ impl Metadata {
     fn userinfo_alg(&self, level: Level) -> &str {
         let asked = said(self.userinfo_signed_response_alg.as_ref()).filter(|_| level >= SIGNED_USERINFO_SINCE);
         asked.filter(|alg| *alg != UNSIGNED).unwrap_or_default()
+    }
+
+    /// Where it is told of logouts. Programs have registered with addresses without TLS while these were ignored, and still can: the
+    /// answer lacks the address then.
+    fn backchannel_logout_uri(&self, level: Level) -> &str {
+        let asked = said(self.backchannel_logout_uri.as_ref());
+        asked.filter(|uri| level >= Level::PEOPLE && uri.starts_with("https://")).unwrap_or_default()
     }
 
     fn own_jwks(&self) -> Option<&Value> {

@@ -1,0 +1,108 @@
+//! The clients that are to be told when a person's sessions end.
+
+use raft_store_core::{Abort, Index, IndexId, Level, Read, Table, TableId, Timestamp, Tx};
+
+use crate::ids::{ClientId, RealmId, UserId};
+use crate::tables;
+
+/// For how long after a sign-in its client is told, in ms: longer than applications keep people without asking us again.
+const KEPT_MS: u64 = 14 * 86_400_000;
+/// Entries of one person; the oldest goes for a new one. The record is read whenever their access ends.
+const MAX_ENTRIES: usize = 200;
+
+/// A client that a session signed in to.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct Participant {
+    /// The session, as the client's ID tokens name it.
+    #[prost(string, tag = "1")]
+    pub sid: String,
+    /// The client.
+    #[prost(string, tag = "2")]
+    pub client: String,
+    /// When it is forgotten, cluster time in ms.
+    #[prost(uint64, tag = "3")]
+    pub until_ms: u64,
+    /// Whether the session was ended, so that the client is to be told.
+    #[prost(bool, tag = "4")]
+    pub ended: bool,
+}
+
+/// Those of one person, the oldest first.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct Participants {
+    /// Never none.
+    #[prost(message, repeated, tag = "1")]
+    pub all: Vec<Participant>,
+}
+
+/// These by realm and user. A record stays when its person is deleted, until the clients are told.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SessionClients;
+
+impl Table for SessionClients {
+    type Key = (RealmId, UserId);
+    type Row = Participants;
+    type Indexes = (LogoutsDue,);
+    type Sets = ();
+    const ID: TableId = tables::SESSION_CLIENTS;
+    const NAME: &'static str = "clients of sessions";
+    const SINCE: Level = Level::PEOPLE;
+    fn expires(row: &Participants) -> Option<Timestamp> {
+        row.all.iter().map(|one| Timestamp(one.until_ms)).max()
+    }
+}
+
+/// The people of whose sign-out a client is yet to be told.
+#[derive(Clone, Copy, Debug)]
+pub struct LogoutsDue;
+
+impl Index for LogoutsDue {
+    type Of = SessionClients;
+    type Key = RealmId;
+    const ID: IndexId = tables::LOGOUTS_DUE;
+    const NAME: &'static str = "logouts due";
+    const UNIQUE: bool = false;
+    fn keys((realm, _): &(RealmId, UserId), row: &Participants) -> Vec<RealmId> {
+        row.all.iter().any(|one| one.ended).then(|| realm.clone()).into_iter().collect()
+    }
+}
+
+/// A person's entries that are not forgotten.
+pub(super) fn get(read: &impl Read, at: &(RealmId, UserId)) -> Result<Vec<Participant>, Abort> {
+    if read.level() < SessionClients::SINCE {
+        return Ok(Vec::new());
+    }
+    let mut all = read.get::<SessionClients>(at)?.map(|stored| stored.row.all).unwrap_or_default();
+    all.retain(|one| one.until_ms > read.now().0);
+    Ok(all)
+}
+
+pub(super) fn put(tx: &mut Tx<'_>, at: &(RealmId, UserId), all: Vec<Participant>) -> Result<(), Abort> {
+    if all.is_empty() {
+        tx.delete::<SessionClients>(at)?;
+    } else {
+        // Cannot fail with `Taken`: the table has no unique index.
+        let _ = tx.put::<SessionClients>(at.clone(), Participants { all })?;
+    }
+    Ok(())
+}
+
+/// Notes that a session has signed in to a client that wants to be told of its end.
+pub(crate) fn note(tx: &mut Tx<'_>, at: &(RealmId, UserId), sid: &str, client: &ClientId) -> Result<(), Abort> {
+    let mut all = get(tx, at)?;
+    all.retain(|one| one.sid != sid || one.client != client.as_str());
+    let until_ms = tx.now().plus_ms(KEPT_MS).0;
+    all.push(Participant { sid: sid.to_owned(), client: client.to_string(), until_ms, ended: false });
+    let surplus = all.len().saturating_sub(MAX_ENTRIES);
+    put(tx, at, all.split_off(surplus))
+}
+
+/// Marks the clients of those sessions of a person whose `sid` is meant. Writes nothing if there are none.
+pub(crate) fn end(tx: &mut Tx<'_>, at: &(RealmId, UserId), is_meant: impl Fn(&str) -> bool) -> Result<(), Abort> {
+    let mut all = get(tx, at)?;
+    let mut changed = false;
+    for one in all.iter_mut().filter(|one| !one.ended && is_meant(&one.sid)) {
+        (one.ended, changed) = (true, true);
+    }
+    if changed { put(tx, at, all) } else { Ok(()) }
+}

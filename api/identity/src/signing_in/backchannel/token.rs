@@ -1,0 +1,44 @@
+//! Logout tokens (OpenID Connect Back-Channel Logout 1.0 §2.4).
+
+use base64::Engine as _;
+use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use raft_store_core::{Abort, Read};
+use serde_json::json;
+
+use crate::ids::{ClientId, RealmId};
+use crate::keys::KeyCache;
+use crate::outbox::Logout;
+use crate::{client, realm};
+
+/// How long one counts, in seconds.
+const LIFE: u64 = 120;
+
+/// A token for one attempt to deliver this message of a realm, signed like the client's ID tokens. Clients refuse a `jti` that they
+/// have seen, so `random` is fresh each time. `None`: the client is gone or has another address now, or nothing signs for it.
+///
+/// # Errors
+/// When storage fails, or this node is sealed.
+pub fn token(
+    read: &impl Read,
+    realm: &str,
+    keys: &KeyCache,
+    logout: &Logout,
+    random: [u8; 16],
+) -> Result<Option<String>, Abort> {
+    let (Ok(realm), Ok(id)) = (RealmId::parse(realm), ClientId::parse(&logout.client)) else { return Ok(None) };
+    let client = client::get(read, &realm, &id)?.filter(|client| client.row.backchannel_logout_uri == logout.url);
+    let (Some(realm), Some(client)) = (realm::get(read, &realm)?, client) else { return Ok(None) };
+    let Ok(signer) = keys.id_token_signer(read, &realm.row, &client)? else { return Ok(None) };
+    let now = read.now().seconds();
+    let claims = json!({
+        "iss": realm.row.issuer,
+        "sub": logout.user,
+        "aud": logout.client,
+        "iat": now,
+        "exp": now + LIFE,
+        "jti": BASE64_URL_SAFE_NO_PAD.encode(random),
+        "sid": logout.sid,
+        "events": { "http://schemas.openid.net/event/backchannel-logout": {} },
+    });
+    Ok(signer.sign_as("logout+jwt", claims.to_string().as_bytes()).ok())
+}
