@@ -39,3 +39,7 @@ c.GenericOAuthenticator.userdata_url = f"{asked['issuer']}/userinfo"
 c.GenericOAuthenticator.scope = ["openid", "profile"]
 c.GenericOAuthenticator.username_claim = "preferred_username"
 c.GenericOAuthenticator.allow_all = True
+c.GenericOAuthenticator.extra_authorize_params = {"acr_values": "https://refeds.org/profile/mfa"}
+c.GenericOAuthenticator.enable_auth_state = True
+c.GenericOAuthenticator.auth_refresh_age = 1
+c.CryptKeeper.keys = [os.urandom(32)]

@@ -20,10 +20,18 @@ impl Authority {
     /// # Errors
     /// When the crypto provider fails.
     pub fn new() -> Result<Self> {
+        Self::named("Authority of a test")
+    }
+
+    /// One that can be trusted beside another: OpenSSL tells them apart by name.
+    ///
+    /// # Errors
+    /// When the crypto provider fails.
+    pub fn named(name: &str) -> Result<Self> {
         let mut params = CertificateParams::default();
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
         // OpenSSL takes a certificate for self-signed when its authority has its name.
-        params.distinguished_name.push(DnType::CommonName, "Authority of a test");
+        params.distinguished_name.push(DnType::CommonName, name);
         let key = KeyPair::generate()?;
         let pem = params.self_signed(&key)?.pem();
         Ok(Self { issuer: Issuer::new(params, key), pem })

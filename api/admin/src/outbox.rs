@@ -109,6 +109,10 @@ impl WholeMessage {
             Some(Content::Webhook(Webhook { url, body, key })) => {
                 (None, Some(WebhookView { url, body, signed: !key.is_empty() }))
             }
+            Some(Content::Logout(logout)) => {
+                let body = serde_json::json!({ "aud": logout.client, "sub": logout.user, "sid": logout.sid });
+                (None, Some(WebhookView { url: logout.url, body: body.to_string(), signed: true }))
+            }
             None => (None, None),
         };
         Ok(Self { message: MessageView::of(&message.key, &message.row)?, mail, webhook })

@@ -14,6 +14,7 @@ mod group_requests;
 mod lead;
 mod lifecycles;
 mod listings;
+mod logouts;
 mod metrics;
 mod notices;
 mod outbox;
@@ -56,6 +57,7 @@ const JOBS: &[Declared] = &[
     declare::<ending_memberships::EndingMemberships>(),
     declare::<notices::Notices>(),
     declare::<lifecycles::Lifecycles>(),
+    declare::<logouts::Logouts>(),
 ];
 
 /// A job of the node that leads. It is made anew each time that a node begins to lead, and knows nothing of earlier times

@@ -6,9 +6,10 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
+use tempfile::NamedTempFile;
 use tokio::net::TcpStream;
 use tokio::process::{Child, Command};
-use woad_tests::{Client, Foreign, eventually, free_address, not_exercised, python};
+use woad_tests::{Authority, Client, Foreign, eventually, free_address, not_exercised, python};
 
 use crate::world::World;
 
@@ -77,9 +78,10 @@ impl Apache {
     }
 
     /// Starts it as one process that goes with this test.
-    async fn start(&mut self, world: &World, client: &Client) -> Result<()> {
+    async fn start(&mut self, world: &World, client: &Client, authority: &Authority) -> Result<()> {
         let folder = world.folder.path();
-        world.cluster.authority.issue(&["localhost", "127.0.0.1"], folder)?;
+        authority.issue(&["localhost", "127.0.0.1"], folder)?;
+        fs::write(world.authority(), [world.cluster.authority.pem(), authority.pem()].concat())?;
         let pages = folder.join("pages/protected");
         fs::create_dir_all(&pages)?;
         let page = "user=<!--#echo var=\"REMOTE_USER\" --> email=<!--#echo var=\"OIDC_CLAIM_email\" -->";
@@ -106,11 +108,17 @@ async fn apaches_mod_auth_openidc_lets_a_person_in_and_out() -> Result<()> {
         return not_exercised("Apache with mod_auth_openidc is not installed");
     }
     let Some(python) = python() else { return not_exercised("WOAD_PYTHON names no Python with Beautiful Soup") };
-    let world = World::new().await?;
+    // Nodes trust Apache's authority from their start on.
+    let (authority, trusted) = (Authority::named("Authority of Apache")?, NamedTempFile::new()?);
+    fs::write(&trusted, authority.pem())?;
+    let outgoing = format!("[outgoing]\nallow = ['127.0.0.0/8']\nauthorities = '{}'\n", trusted.path().display());
+    let world = World::configured(&outgoing).await?;
     let mut apache = Apache::new(&world)?;
     let goodbye = format!("{}/goodbye", apache.root());
     let client = world.application("apache", &apache.redirect_uri(), &goodbye).await?;
-    apache.start(&world, &client).await?;
+    let told_at = format!("https://{}/protected/redirect_uri?logout=backchannel", apache.address);
+    world.change(&client, &json!({ "require_second_factor": true, "backchannel_logout_uri": told_at })).await?;
+    apache.start(&world, &client, &authority).await?;
     let asked = json!({
         "authority": world.authority(),
         "issuer": world.realm.issuer,

@@ -14,13 +14,14 @@ use crate::world::World;
 const PATIENCE: Duration = Duration::from_secs(60);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn jupyterhub_lets_a_person_in_as_it_comes() -> Result<()> {
+async fn jupyterhub_lets_a_person_in_with_a_second_factor_until_they_sign_out_everywhere() -> Result<()> {
     let Some(python) = python() else { return not_exercised("WOAD_PYTHON names no Python with JupyterHub") };
     let world = World::new().await?;
     let (address, unused) = (free_address()?, free_address()?);
     let hub = format!("http://{address}");
     let redirect_uri = format!("{hub}/hub/oauth_callback");
     let client = world.application("jupyterhub", &redirect_uri, &hub).await?;
+    world.change(&client, &json!({ "require_second_factor": true })).await?;
     let asked = json!({
         "authority": world.authority(),
         "issuer": world.realm.issuer,

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use woad_tests::{Client, Cluster, Gate, Person, Realm};
+use woad_tests::{Client, Cluster, Gate, Person, Realm, Setup};
 
 pub(crate) struct World {
     pub(crate) cluster: Cluster,
@@ -19,7 +19,12 @@ pub(crate) struct World {
 
 impl World {
     pub(crate) async fn new() -> Result<Self> {
-        let cluster = Cluster::three().await?;
+        Self::configured("").await
+    }
+
+    /// The same, with further sections in each node's configuration.
+    pub(crate) async fn configured(sections: &str) -> Result<Self> {
+        let cluster = Cluster::configured(Setup::default(), sections).await?;
         let gate = cluster.gate().await?;
         let realm = cluster.realm_behind(&gate, 0, json!({})).await?;
         let person = Person::create(&cluster.nodes[1].admin, &realm, "alice").await?;
@@ -62,6 +67,13 @@ impl World {
             "reuse_refresh_token": false,
         }});
         self.realm.client_of(&self.cluster.nodes[1].admin, &body).await
+    }
+
+    /// Changes these fields of a client.
+    pub(crate) async fn change(&self, client: &Client, fields: &Value) -> Result<()> {
+        let path = format!("/v1/realms/{}/clients/{}", self.realm.id, client.id);
+        let admin = &self.cluster.nodes[1].admin;
+        admin.send("PATCH", &path, "application/json", fields.to_string().into()).await?.expect(200).map(drop)
     }
 
     /// What a script has to know to sign the person in at that application.

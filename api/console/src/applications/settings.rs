@@ -123,6 +123,7 @@ pub(super) fn folded(vouches: bool) -> Vec<Setting> {
         Field("policy_uri"), Line("url"), "applications-policy", "applications-policy-hint", asks_people;
         Field("tos_uri"), Line("url"), "applications-terms", "applications-terms-hint", asks_people;
         Field("post_logout_redirect_uris"), Addresses, "applications-signed-out", "applications-signed-out-hint", signs_in;
+        Field("backchannel_logout_uri"), Line("url"), "applications-told", "applications-told-hint", signs_in;
         Field("default_max_age"), Span, "applications-max-age", "applications-max-age-hint", signs_in;
     };
     all.retain(|setting| vouches || setting.of != Field("approved_for_everybody"));

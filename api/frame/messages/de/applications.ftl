@@ -85,6 +85,8 @@ applications-terms = Ihre Nutzungsbedingungen
 applications-terms-hint = Der Link steht dort, wo sie um Zugriff bittet.
 applications-signed-out = Wohin können Menschen nach dem Abmelden gehen?
 applications-signed-out-hint = Die Anleitung der Anwendung nennt es Post-Logout Redirect URI. Schreiben Sie eine Adresse in jede Zeile.
+applications-told = Wo sie erfährt, dass sich jemand abgemeldet hat
+applications-told-hint = Ihre https-Adresse für Back-Channel-Logout, falls sie eine hat.
 applications-max-age = Nach welcher Zeit melden sich Menschen neu an?
 applications-max-age-hint = Zum Beispiel 8h. Sonst genügt eine frühere Anmeldung.
 

@@ -85,6 +85,8 @@ applications-terms = Its terms of service
 applications-terms-hint = People find the link when it asks them for access.
 applications-signed-out = Where may people go after signing out?
 applications-signed-out-hint = The application's own guide calls it post-logout redirect URI. Write one on each line.
+applications-told = Where it is told that somebody signed out
+applications-told-hint = Its https address for back-channel logout, if it has one.
 applications-max-age = After which time do people sign in again?
 applications-max-age-hint = Such as 8h. Without it, an earlier sign-in is enough.
 

@@ -91,6 +91,8 @@ applications-terms = Ses conditions d’utilisation
 applications-terms-hint = Le lien s’affiche lorsqu’elle demande l’accès.
 applications-signed-out = Où peut-on aller après la déconnexion ?
 applications-signed-out-hint = La documentation de l’application parle de post-logout redirect URI. Une adresse par ligne.
+applications-told = Où elle est avertie d’une déconnexion
+applications-told-hint = Son adresse https de déconnexion par canal arrière, si elle en a une.
 applications-max-age = Après combien de temps faut-il se reconnecter ?
 applications-max-age-hint = Par exemple 8h. Sinon, une connexion antérieure suffit.
 

@@ -91,6 +91,8 @@ applications-terms = Le sue condizioni d’uso
 applications-terms-hint = Il link compare quando chiede l’accesso.
 applications-signed-out = Dove si può andare dopo l’uscita?
 applications-signed-out-hint = La documentazione dell’applicazione parla di post-logout redirect URI. Uno per riga.
+applications-told = Dove viene avvisata di un’uscita
+applications-told-hint = Il suo indirizzo https per il back-channel logout, se ne ha uno.
 applications-max-age = Dopo quanto tempo bisogna accedere di nuovo?
 applications-max-age-hint = Per esempio 8h. Altrimenti basta un accesso precedente.
 

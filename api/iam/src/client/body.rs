@@ -118,6 +118,8 @@ pub(super) struct ClientBody {
     #[serde(deserialize_with = "given")]
     require_second_factor: Option<bool>,
     #[serde(deserialize_with = "given")]
+    backchannel_logout_uri: Option<String>,
+    #[serde(deserialize_with = "given")]
     requests_per_minute: Option<u32>,
     #[serde(deserialize_with = "given")]
     id_token_signed_response_alg: Option<String>,
@@ -207,6 +209,7 @@ impl ClientBody {
             rfc9068_access_tokens: self.rfc9068_access_tokens,
             approved_for_everybody: self.approved_for_everybody,
             require_second_factor: self.require_second_factor,
+            backchannel_logout_uri: self.backchannel_logout_uri,
             requests_per_minute: self.requests_per_minute,
             id_token_signed_response_alg: self.id_token_signed_response_alg,
             userinfo_signed_response_alg: self.userinfo_signed_response_alg,

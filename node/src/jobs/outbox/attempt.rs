@@ -8,7 +8,8 @@ use bytes::Bytes;
 use raft_store_core::limits::DEFAULT_DEADLINE;
 use raft_store_core::{Freshness, StoreError};
 use tokio::time::{sleep, timeout};
-use woad_identity::outbox::{self, Content, Kind, Mail, MessageKey, Outcome, Shown, State, Webhook};
+use woad_identity::backchannel;
+use woad_identity::outbox::{self, Content, Kind, Logout, Mail, MessageKey, Outcome, Shown, State, Webhook};
 use woad_outgoing::{FetchError, Letter, MailFault, Purpose, signature};
 
 use super::post::Post;
@@ -45,6 +46,7 @@ impl Attempt<'_> {
         let came = match found.await.map(|done| done.answer.filter(waits).map(|shown| shown.content)) {
             Ok(Some(Some(Content::Mail(mail)))) => self.mail(&mail).await,
             Ok(Some(Some(Content::Webhook(webhook)))) => self.webhook(&webhook).await,
+            Ok(Some(Some(Content::Logout(logout)))) => self.logout(&logout).await,
             Ok(Some(None)) => Came::To(Outcome::Refused("what it says is deleted".to_owned()), false),
             Ok(None) => Came::Nowhere,
             Err(_) => {
@@ -87,11 +89,37 @@ impl Attempt<'_> {
         let Some(headers) = headers(&self.at.1.to_string(), webhook) else {
             return Came::To(Outcome::Refused("it can't be signed".to_owned()), false);
         };
+        self.post(&webhook.url, headers, webhook.body.clone()).await
+    }
+
+    async fn logout(&self, logout: &Logout) -> Came {
+        let (services, request) = (&self.work.services, self.work.request());
+        let Ok(random) = services.random() else { return Came::Nowhere };
+        let signed = services.store.view(&request, Freshness::Local, |view| {
+            backchannel::token(view, &self.at.0, &services.keys, logout, random)
+        });
+        match signed.await.map(|done| done.answer) {
+            Ok(Some(token)) => {
+                let form = (CONTENT_TYPE, HeaderValue::from_static("application/x-www-form-urlencoded"));
+                // A JWT has no character that a form would encode.
+                self.post(&logout.url, HeaderMap::from_iter([form]), format!("logout_token={token}")).await
+            }
+            Ok(None) => {
+                let why = "the client is gone, has another address now, or has no key that signs its tokens";
+                Came::To(Outcome::Refused(why.to_owned()), false)
+            }
+            Err(_) => {
+                self.rest().await;
+                Came::Nowhere
+            }
+        }
+    }
+
+    async fn post(&self, url: &str, headers: HeaderMap, body: String) -> Came {
         if !self.claim().await {
             return Came::Nowhere;
         }
-        let body = Bytes::from(webhook.body.clone());
-        let done = self.post.outgoing.post(Purpose::Webhooks, &webhook.url, headers, body).await;
+        let done = self.post.outgoing.post(Purpose::Webhooks, url, headers, Bytes::from(body)).await;
         Came::To(of_webhook(done), true)
     }
 

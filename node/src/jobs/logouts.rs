@@ -1,0 +1,53 @@
+//! Writes the messages that tell clients of sessions that were ended.
+
+use std::time::Duration;
+
+use raft_store_core::{Freshness, StoreError};
+use woad_identity::backchannel;
+
+use super::outbox::has_room;
+use super::{Job, Work};
+
+/// People that are looked for at once.
+const PEOPLE_AT_ONCE: usize = 64;
+
+/// See the module.
+#[derive(Default)]
+pub(super) struct Logouts;
+
+impl Job for Logouts {
+    const NAME: &'static str = "logouts";
+    const EVERY: Duration = Duration::from_millis(500);
+
+    async fn round(&mut self, work: &Work) {
+        while !work.is_over() {
+            match step(work).await {
+                Ok(true) => work.done(),
+                Ok(false) => return,
+                Err(error) => {
+                    tracing::warn!(%error, "clients were not told of a sign-out; it is tried again");
+                    return work.failed();
+                }
+            }
+        }
+    }
+}
+
+/// Says whether something was done, and so whether there may be more.
+async fn step(work: &Work) -> Result<bool, StoreError> {
+    let due = work
+        .store()
+        .view(&work.request(), Freshness::Local, |view| {
+            let due = backchannel::due(view, PEOPLE_AT_ONCE)?;
+            Ok(if due.is_empty() || has_room(view)? { due } else { Vec::new() })
+        })
+        .await?
+        .answer;
+    for person in &due {
+        let Ok(random) = work.services.random() else { return Ok(false) };
+        if !work.store().transact(&work.request(), |tx| backchannel::tell(tx, person, random)).await?.answer {
+            return Ok(false);
+        }
+    }
+    Ok(!due.is_empty())
+}
