@@ -6,7 +6,7 @@ use raft_store_core::{Abort, Declared, IndexId, MarkerId, SetId, Table, TableId,
 use crate::erasure::Search;
 use crate::ids::{RealmId, UserId};
 use crate::{
-    audit, backchannel, client, code, consent, device, ending, erasure, exchange, factor, figures, group,
+    audit, authorize, backchannel, client, code, consent, device, ending, erasure, exchange, factor, figures, group,
     group_request, invitation, keys, last_use, letter_text, link, mail_count, outbox, password, pending, policy, realm,
     realm_scope, refresh, refusal, registration, restore, role, rules, session, settings, signin, token, user, voms,
 };
@@ -133,6 +133,8 @@ tables! {
     160 USED_CHALLENGES: factor::UsedChallenges => Nobody,
     // For two weeks, so that clients are told also of a deletion.
     161 SESSION_CLIENTS: backchannel::SessionClients => Ending,
+    // With whom the client expects to sign in, for an hour at most.
+    162 PUSHED_REQUESTS: authorize::PushedRequests => Passing,
 }
 
 /// Indexes that came to tables with records.

@@ -113,6 +113,16 @@ macro_rules! client_fields {
             #[stored(bool, tag = "77", since = 3, limits = any)]
             require_second_factor: bool,
 
+            /// Whether it has to push its authorization requests (RFC 9126).
+            #[shown(label = "pushes its requests", option = "require-pushed-requests", value = Switch)]
+            #[stored(bool, tag = "79", since = 3, limits = any)]
+            require_pushed_authorization_requests: bool,
+
+            /// Whether it has to sign its authorization requests (RFC 9101).
+            #[shown(label = "signs its requests", option = "require-signed-requests", value = Switch)]
+            #[stored(bool, tag = "80", since = 3, limits = any)]
+            require_signed_request_object: bool,
+
             /// Whether it may introspect tokens.
             #[shown(label = "may introspect", option = "allow-introspection", value = Switch)]
             #[stored(bool, tag = "20", since = 1, limits = any)]

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 
 pub use super::endpoints::{
     AUTHORIZATION_PATH, DEVICE_AUTHORIZATION_PATH, DEVICE_PATH, END_SESSION_PATH, INTROSPECTION_PATH, JWKS_PATH,
-    REGISTRATION_PATH, REVOCATION_PATH, TOKEN_PATH, USERINFO_PATH, endpoint,
+    PUSH_PATH, REGISTRATION_PATH, REVOCATION_PATH, TOKEN_PATH, USERINFO_PATH, endpoint,
 };
 
 use crate::client::used_assertion::UsedAssertions;
@@ -115,6 +115,12 @@ fn fixed(realm: &Realm, level: Level, known: &[KnownScope]) -> Value {
     if let (true, Some(members)) = (level >= Level::PEOPLE, document.as_object_mut()) {
         members.insert("backchannel_logout_supported".to_owned(), true.into());
         members.insert("backchannel_logout_session_supported".to_owned(), true.into());
+        let of_keys = AssertionAlg::ALL.iter().filter(|alg| alg.method() == AuthMethod::PrivateKeyJwt);
+        let of_keys: Value = of_keys.map(|alg| alg.name()).collect();
+        members.insert("pushed_authorization_request_endpoint".to_owned(), url(PUSH_PATH).into());
+        members.insert("request_parameter_supported".to_owned(), true.into());
+        members.insert("response_modes_supported".to_owned(), json!(["query", "form_post"]));
+        members.insert("request_object_signing_alg_values_supported".to_owned(), of_keys);
     }
     if let (true, Some(members)) = (takes_certificates, document.as_object_mut()) {
         let url = |path| endpoint(&format!("https://{}", realm.certificate_host), path);
@@ -125,6 +131,9 @@ fn fixed(realm: &Realm, level: Level, known: &[KnownScope]) -> Value {
         });
         if let (true, Some(aliases)) = (ServedGrant::DeviceCode.since() <= level, aliases.as_object_mut()) {
             aliases.insert("device_authorization_endpoint".to_owned(), url(DEVICE_AUTHORIZATION_PATH).into());
+        }
+        if let (true, Some(aliases)) = (level >= Level::PEOPLE, aliases.as_object_mut()) {
+            aliases.insert("pushed_authorization_request_endpoint".to_owned(), url(PUSH_PATH).into());
         }
         // RFC 8705 §5.
         members.insert("mtls_endpoint_aliases".to_owned(), aliases);

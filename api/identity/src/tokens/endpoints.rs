@@ -2,6 +2,8 @@
 
 /// The authorization endpoint. Like all paths here, below the issuer.
 pub const AUTHORIZATION_PATH: &str = "/authorize";
+/// Where clients push authorization requests (RFC 9126).
+pub const PUSH_PATH: &str = "/par";
 /// Where tokens are issued.
 pub const TOKEN_PATH: &str = "/token";
 /// Where devices ask for codes (RFC 8628).

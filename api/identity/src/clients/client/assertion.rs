@@ -1,15 +1,14 @@
 //! Assertions by which clients prove who they are (RFC 7521 §4.2, RFC 7523 §3, OpenID Connect Core §9).
 
-use base64::Engine;
-use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use raft_store_core::Timestamp;
-use serde::de::{Error as _, IgnoredAny};
-use serde::{Deserialize, Deserializer};
+use serde::Deserialize;
 
+use super::jws::{Jws, JwsFault, NumericDate, given};
 use super::key_set::KeySet;
 use super::kinds::AssertionAlg;
-use crate::discovery::{TOKEN_PATH, endpoint};
+use crate::discovery::{PUSH_PATH, TOKEN_PATH, endpoint};
 use crate::ids::ClientId;
+use crate::token::OneOrMany;
 
 /// The only `client_assertion_type` there is.
 pub const ASSERTION_TYPE: &str = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer";
@@ -22,7 +21,7 @@ pub const LEEWAY_SECONDS: u64 = 60;
 /// Bytes of `jti`.
 const MAX_JTI: usize = 1024;
 /// What `typ` may say: other kinds of tokens prove nothing here.
-const TYPES: [&str; 2] = ["jwt", "client-authentication+jwt"];
+const TYPES: [&str; 3] = ["", "jwt", "client-authentication+jwt"];
 
 /// A fault of the assertion itself. None tells anything about the client it names, so its sender may know.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -65,60 +64,11 @@ pub enum AssertionFault {
     Used,
 }
 
-#[derive(Deserialize)]
-struct Header {
-    alg: String,
-    #[serde(default)]
-    kid: Option<String>,
-    #[serde(default)]
-    typ: Option<String>,
-    /// Asks to read the token in another way than it was signed.
-    #[serde(default)]
-    crit: Option<IgnoredAny>,
-}
-
-/// Whole seconds since 1970. Programs also write fractions (RFC 7519 §2).
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct NumericDate(u64);
-
-impl<'de> Deserialize<'de> for NumericDate {
-    #[expect(clippy::cast_possible_truncation, clippy::cast_sign_loss, reason = "checked before")]
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Self, D::Error> {
-        let number = serde_json::Number::deserialize(from)?;
-        let whole = number.as_u64().or_else(|| {
-            let seconds = number.as_f64().filter(|seconds| (0.0..1e15).contains(seconds))?;
-            Some(seconds as u64)
-        });
-        whole.map(Self).ok_or_else(|| D::Error::custom("no time"))
-    }
-}
-
-/// A time that may be missing, but not null.
-fn given<'de, D: Deserializer<'de>>(from: D) -> Result<Option<NumericDate>, D::Error> {
-    NumericDate::deserialize(from).map(Some)
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-#[serde(untagged)]
-enum Audience {
-    One(String),
-    Several(Vec<String>),
-}
-
-impl Audience {
-    fn members(&self) -> &[String] {
-        match self {
-            Self::One(one) => std::slice::from_ref(one),
-            Self::Several(all) => all,
-        }
-    }
-}
-
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 struct Claims {
     iss: String,
     sub: String,
-    aud: Audience,
+    aud: OneOrMany,
     exp: NumericDate,
     jti: String,
     #[serde(default, deserialize_with = "given")]
@@ -130,17 +80,13 @@ struct Claims {
 /// An assertion that can be read. It proves nothing yet.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Assertion {
-    /// Header and claims, as they were signed.
-    signed: String,
-    signature: Vec<u8>,
-    alg: AssertionAlg,
-    kid: Option<String>,
+    jws: Jws,
     claims: Claims,
 }
 
 impl std::fmt::Debug for Assertion {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.debug_struct("Assertion").field("alg", &self.alg).finish_non_exhaustive()
+        f.debug_struct("Assertion").field("alg", &self.alg()).finish_non_exhaustive()
     }
 }
 
@@ -153,25 +99,18 @@ impl Assertion {
         if text.len() > MAX_ASSERTION_BYTES {
             return Err(AssertionFault::TooLarge);
         }
-        let malformed = AssertionFault::Malformed;
-        let (signed, signature) = text.rsplit_once('.').ok_or(malformed)?;
-        let (header, claims) = signed.split_once('.').ok_or(malformed)?;
-        let decode = |part: &str| BASE64_URL_SAFE_NO_PAD.decode(part).map_err(|_| malformed);
-        let header: Header = serde_json::from_slice(&decode(header)?).map_err(|_| malformed)?;
-        let kind = header.typ.as_deref();
-        if header.crit.is_some() || !kind.is_none_or(|kind| TYPES.iter().any(|known| known.eq_ignore_ascii_case(kind)))
-        {
-            return Err(malformed);
-        }
-        let alg = AssertionAlg::by_name(&header.alg).ok_or(AssertionFault::Algorithm)?;
-        let claims: Claims = serde_json::from_slice(&decode(claims)?).map_err(|_| AssertionFault::Claims)?;
+        let (jws, claims) = Jws::parse(text, &TYPES).map_err(|fault| match fault {
+            JwsFault::Malformed => AssertionFault::Malformed,
+            JwsFault::Algorithm => AssertionFault::Algorithm,
+        })?;
+        let claims: Claims = serde_json::from_slice(&claims).map_err(|_| AssertionFault::Claims)?;
         if claims.jti.is_empty() || claims.jti.len() > MAX_JTI {
             return Err(AssertionFault::Claims);
         }
         if claims.iss != claims.sub || ClientId::parse(&claims.sub).is_err() {
             return Err(AssertionFault::Subject);
         }
-        Ok(Self { signed: signed.to_owned(), signature: decode(signature)?, alg, kid: header.kid, claims })
+        Ok(Self { jws, claims })
     }
 
     /// The client that it is about.
@@ -183,7 +122,7 @@ impl Assertion {
     /// The algorithm of its signature.
     #[must_use]
     pub const fn alg(&self) -> AssertionAlg {
-        self.alg
+        self.jws.alg()
     }
 
     pub(super) fn jti(&self) -> &str {
@@ -207,8 +146,8 @@ impl Assertion {
     /// See [`AssertionFault`].
     pub fn check(&self, issuer: &str, now: Timestamp) -> Result<(), AssertionFault> {
         let bare = |url: &str| url.strip_suffix('/').unwrap_or(url).to_owned();
-        let here = [bare(issuer), endpoint(issuer, TOKEN_PATH)];
-        let audience = self.claims.aud.members();
+        let here = [bare(issuer), endpoint(issuer, TOKEN_PATH), endpoint(issuer, PUSH_PATH)];
+        let audience = self.claims.aud.values();
         if audience.is_empty() || !audience.iter().all(|member| here.contains(&bare(member))) {
             return Err(AssertionFault::Audience);
         }
@@ -228,19 +167,11 @@ impl Assertion {
     /// Whether one of these keys has signed it.
     #[must_use]
     pub fn is_signed_by(&self, keys: &KeySet) -> bool {
-        let signed = self.signed.as_bytes();
-        keys.fitting(self.alg, self.kid.as_deref()).any(|key| key.has_signed(self.alg, signed, &self.signature))
+        self.jws.is_signed_by(keys)
     }
 
     /// Whether it is signed with this secret.
     pub(super) fn is_signed_with(&self, secret: &[u8]) -> bool {
-        use aws_lc_rs::hmac::{HMAC_SHA256, HMAC_SHA384, HMAC_SHA512, Key, verify};
-        let by = match self.alg {
-            AssertionAlg::Hs256 => HMAC_SHA256,
-            AssertionAlg::Hs384 => HMAC_SHA384,
-            AssertionAlg::Hs512 => HMAC_SHA512,
-            _ => return false,
-        };
-        verify(&Key::new(by, secret), self.signed.as_bytes(), &self.signature).is_ok()
+        self.jws.is_signed_with(secret)
     }
 }

@@ -243,7 +243,7 @@ fn has_secret(read: &impl Read, client: &Client) -> bool {
 }
 
 /// The client's keys: registered ones, or those that were fetched from where it has them now.
-fn keys(client: &Client, fetched: Option<&FetchedKeys>) -> Option<std::sync::Arc<KeySet>> {
+pub(super) fn keys(client: &Client, fetched: Option<&FetchedKeys>) -> Option<std::sync::Arc<KeySet>> {
     if client.jwks_uri.is_empty() {
         return KeySet::parse(&client.jwk).ok().map(Into::into);
     }

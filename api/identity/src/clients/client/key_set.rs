@@ -78,6 +78,11 @@ impl KeySet {
     }
 }
 
+/// Whether a key has a member that is secret.
+pub(super) fn is_private(jwk: &Map<String, Value>) -> bool {
+    PRIVATE_MEMBERS.iter().any(|member| jwk.contains_key(*member))
+}
+
 /// Each key of a set, none of them private.
 fn members(json: &str) -> Result<Vec<Map<String, Value>>, KeySetFault> {
     let Ok(Value::Object(mut set)) = serde_json::from_str::<Value>(json) else { return Err(KeySetFault::Malformed) };
@@ -90,9 +95,7 @@ fn members(json: &str) -> Result<Vec<Map<String, Value>>, KeySetFault> {
         return Err(KeySetFault::TooMany);
     }
     let key = |key| match key {
-        Value::Object(key) if PRIVATE_MEMBERS.iter().any(|member| key.contains_key(*member)) => {
-            Err(KeySetFault::Private)
-        }
+        Value::Object(key) if is_private(&key) => Err(KeySetFault::Private),
         Value::Object(key) if key.get("kty").is_some_and(Value::is_string) => Ok(key),
         _ => Err(KeySetFault::Malformed),
     };

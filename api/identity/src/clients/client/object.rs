@@ -75,6 +75,10 @@ pub struct ClientObject {
     pub require_second_factor: bool,
     #[serde(skip_serializing_if = "String::is_empty")]
     pub backchannel_logout_uri: String,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub require_signed_request_object: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub require_pushed_authorization_requests: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub requests_per_minute: Option<u32>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -160,6 +164,8 @@ pub fn object(id: &ClientId, row: &Client) -> Result<ClientObject, Abort> {
         approved_for_everybody: row.approved_for_everybody,
         require_second_factor: row.require_second_factor,
         backchannel_logout_uri: row.backchannel_logout_uri.clone(),
+        require_signed_request_object: row.require_signed_request_object,
+        require_pushed_authorization_requests: row.require_pushed_authorization_requests,
         requests_per_minute: non_zero(row.requests_per_minute),
         id_token_signed_response_alg: id_token_alg,
         userinfo_signed_response_alg: row.userinfo_alg()?.map(IdTokenAlg::name),

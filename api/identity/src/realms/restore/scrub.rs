@@ -299,6 +299,8 @@ fn client(old: Client, number: u64) -> Client {
         rfc9068_access_tokens: old.rfc9068_access_tokens,
         approved_for_everybody: old.approved_for_everybody,
         require_second_factor: old.require_second_factor,
+        require_pushed_authorization_requests: old.require_pushed_authorization_requests,
+        require_signed_request_object: old.require_signed_request_object,
         requests_per_minute: old.requests_per_minute,
         id_token_signed_response_alg: old.id_token_signed_response_alg,
         userinfo_signed_response_alg: old.userinfo_signed_response_alg,

@@ -3,8 +3,9 @@
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::json;
 
-use super::error::AuthorizeError;
+use super::error::{AuthorizeError, PageFault};
 use super::evaluate::{Arrival, Evaluation, Granted, evaluate_with, turn_away};
+use super::pushed;
 use super::redirect::RedirectUrl;
 use super::request::AuthorizationRequest;
 use crate::access::{self, Allowed, Caller, Right};
@@ -69,6 +70,9 @@ pub fn approve(
         other => return refuse(Box::new(other)),
     };
     let allowed = access::may(tx, &realm.key, caller, Right::ActFor(granted.grant.user()?))?;
+    if !pushed::take(tx, &realm.key, arrival.request)? {
+        return refuse(Box::new(Evaluation::Refused(PageFault::RequestGone)));
+    }
     if let Consented::Now(approval) = consented {
         if granted.ask.scopes != approval.shown {
             return refuse(Box::new(Evaluation::Consent(Box::new(granted.ask))));

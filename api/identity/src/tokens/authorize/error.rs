@@ -3,6 +3,8 @@
 //! As long as it is not certain that the redirect URI is the client's, the person is told, on a page of ours: whoever
 //! wrote the link must not be able to send anybody anywhere. After that the client is told, by redirect.
 
+use super::target::Address;
+use crate::client::RequestObjectFault;
 use crate::ids::ClientId;
 use crate::obstacle::{Obstacle, Stopped};
 use crate::token::IssueRefused;
@@ -28,6 +30,9 @@ pub enum PageFault {
     /// Not one of the client's.
     #[error("redirect_uri is not registered for this client")]
     RedirectUnknown,
+    /// A pushed request that has ended, has given its code, or is another client's or another browser's.
+    #[error("request_uri is unknown, has expired or was used")]
+    RequestGone,
 }
 
 /// What the client is told. The text holds nothing secret.
@@ -56,11 +61,14 @@ pub enum AuthorizeError {
     /// The client must use PKCE.
     #[error("code_challenge is required for this client")]
     ChallengeMissing,
-    /// A request object.
-    #[error("request objects are not supported")]
+    /// A request object where there can be none: at a device, twice, or in another.
+    #[error("request objects are not supported here")]
     Request,
-    /// A request object by reference.
-    #[error("request_uri is not supported")]
+    /// A request object that counts for nothing.
+    #[error(transparent)]
+    RequestObject(#[from] RequestObjectFault),
+    /// A request object by reference: nothing is fetched.
+    #[error("request_uri is not supported, but for that of a pushed request")]
     RequestUri,
     /// The `registration` parameter.
     #[error("registration is not supported")]
@@ -108,6 +116,7 @@ impl AuthorizeError {
             Self::ResponseType => "unsupported_response_type",
             Self::Unauthorized => "unauthorized_client",
             Self::Request => "request_not_supported",
+            Self::RequestObject(_) => "invalid_request_object",
             Self::RequestUri => "request_uri_not_supported",
             Self::Registration => "registration_not_supported",
             Self::Scope(_) => "invalid_scope",
@@ -141,8 +150,25 @@ pub struct RedirectFault {
     pub(super) client_id: ClientId,
     pub(super) redirect_uri: Option<String>,
     pub(super) state: Option<String>,
+    pub(super) form_post: bool,
     /// What is wrong.
     pub error: AuthorizeError,
+}
+
+impl RedirectFault {
+    /// Another fault of the same request.
+    pub(super) fn with(self, error: AuthorizeError) -> RequestFault {
+        RequestFault::Redirect(Box::new(Self { error, ..self }))
+    }
+
+    pub(super) fn address(&self) -> Address<'_> {
+        Address {
+            client_id: self.client_id.as_str(),
+            redirect_uri: self.redirect_uri.as_deref(),
+            state: self.state.as_deref(),
+            form_post: self.form_post,
+        }
+    }
 }
 
 /// A fault of a request by itself.

@@ -3,6 +3,7 @@
 use raft_store_core::{Abort, Read, Stored};
 
 use super::error::{AuthorizeError, PageFault, RedirectFault};
+use super::parameters::bad;
 use super::prompt::Prompt;
 use super::redirect::{RedirectUrl, is_own_scheme};
 use super::request::AuthorizationRequest;
@@ -94,8 +95,7 @@ pub struct Arrival<'a> {
 /// # Errors
 /// When storage fails.
 pub fn refused(read: &impl Read, realm: &Stored<Realms>, fault: &RedirectFault) -> Result<Evaluation, Abort> {
-    let (uri, state) = (fault.redirect_uri.as_deref(), fault.state.as_deref());
-    Ok(match client_and_target(read, realm, fault.client_id.as_str(), uri, state)? {
+    Ok(match client_and_target(read, realm, &fault.address())? {
         Ok((_, target)) => target.error(fault.error.clone()),
         Err(page) => Evaluation::Refused(page),
     })
@@ -111,7 +111,7 @@ pub fn destination(
     realm: &Stored<Realms>,
     request: &AuthorizationRequest,
 ) -> Result<Result<String, PageFault>, Abort> {
-    let found = client_and_target(read, realm, request.client_id(), request.redirect_uri(), request.state())?;
+    let found = client_and_target(read, realm, &request.address())?;
     Ok(found.map(|(_, target)| target.uri))
 }
 
@@ -122,7 +122,7 @@ pub(super) fn turn_away(
     request: &AuthorizationRequest,
     error: AuthorizeError,
 ) -> Result<Evaluation, Abort> {
-    let found = client_and_target(read, realm, request.client_id(), request.redirect_uri(), request.state())?;
+    let found = client_and_target(read, realm, &request.address())?;
     Ok(match found {
         Ok((_, target)) => target.error(error),
         Err(page) => Evaluation::Refused(page),
@@ -145,7 +145,7 @@ pub(super) fn evaluate_with(
     asked: bool,
 ) -> Result<Evaluation, Abort> {
     let request = arrival.request;
-    let found = client_and_target(read, realm, request.client_id(), request.redirect_uri(), request.state())?;
+    let found = client_and_target(read, realm, &request.address())?;
     let (client, target) = match found {
         Ok(found) => found,
         Err(page) => return Ok(Evaluation::Refused(page)),
@@ -205,7 +205,7 @@ pub(super) fn evaluate_with(
 }
 
 /// Whether the client may ask like this.
-fn check_client(
+pub(super) fn check_client(
     realm: &Realm,
     client: &Stored<Clients>,
     target: &Target,
@@ -217,6 +217,9 @@ fn check_client(
     if !code || !row.may_use(GrantType::AuthorizationCode) {
         return Ok(Err(AuthorizeError::Unauthorized));
     }
+    if let Some(error) = unfit_way(row, target, request) {
+        return Ok(Err(error));
+    }
     let method = row.code_challenge_method;
     let required = row.auth_method()? == AuthMethod::None
         || is_own_scheme(&target.registered)
@@ -225,6 +228,22 @@ fn check_client(
         return Ok(Err(AuthorizeError::ChallengeMissing));
     }
     Ok(check_scopes(realm, row, request)?.map_err(AuthorizeError::from))
+}
+
+/// What is wrong with the way in which the request came, or in which its answer is to go.
+fn unfit_way(client: &Client, target: &Target, request: &AuthorizationRequest) -> Option<AuthorizeError> {
+    let pushes = client.require_pushed_authorization_requests;
+    if pushes && request.pushed().is_none() {
+        Some(bad("request_uri", "this client has to push its requests"))
+    } else if pushes && request.redirect_uri().is_none() {
+        Some(bad("redirect_uri", "missing"))
+    } else if client.require_signed_request_object && !request.is_signed() {
+        Some(bad("request", "this client has to sign its requests"))
+    } else if request.address().form_post && is_own_scheme(&target.registered) {
+        Some(bad("response_mode", "form_post needs an http or https redirect URI"))
+    } else {
+        None
+    }
 }
 
 /// Whether a session rests on enough for the client, the request and the realm's rules as they are now. A request can only ask for

@@ -1,6 +1,6 @@
 //! The authorization endpoint (RFC 6749 §4.1, OpenID Connect Core §3.1.2) without its HTTP.
 //!
-//! [`AuthorizationRequest::parse`] checks a request as far as it goes by itself; [`evaluate`] says what comes next for
+//! [`Sent::parse`] checks a request as far as it goes by itself; [`evaluate`] says what comes next for
 //! this client and this person now; [`approve`] evaluates again in the transaction that issues the code, so that
 //! nothing that changed since the person looked goes unnoticed.
 
@@ -11,8 +11,10 @@ mod evaluate;
 mod parameters;
 pub(crate) mod pkce;
 mod prompt;
+mod pushed;
 mod redirect;
 mod request;
+mod sent;
 mod target;
 
 #[cfg(test)]
@@ -27,9 +29,11 @@ pub use error::{AuthorizeError, PageFault, RedirectFault, RequestFault};
 pub use evaluate::{Arrival, ConsentAsk, Evaluation, Granted, LoginAsk, destination, evaluate, refused};
 pub(crate) use evaluate::{check_level, check_scopes, counts, grantable};
 pub use prompt::{Prompt, Prompts};
-pub use redirect::RedirectUrl;
+pub use pushed::{PUSHED_SECONDS, PushedRequest, PushedRequests, RequestUri, open_pushed, push, resume};
 pub(crate) use redirect::registered;
+pub use redirect::{PostedAnswer, RedirectUrl};
 pub use request::{AuthorizationRequest, MAX_REQUEST, ParsedRequest};
+pub use sent::{Sent, SignedRequest};
 
 /// How long a request waits for its person: long enough to find a password, too short to be forgotten in a tab.
 pub const MAX_WAIT: Duration = Duration::from_secs(3600);

@@ -8,6 +8,9 @@ use crate::client::ResponseType;
 /// Bytes of a hint: the longest name or address. A longer one is of no use, and is left out.
 const MAX_HINT: usize = 256;
 
+/// The response mode in which the answer is posted.
+pub(super) const FORM_POST: &str = "form_post";
+
 /// The decoded parameters of a request.
 pub(super) struct Parameters<'a>(pub(super) &'a [(String, String)]);
 
@@ -50,8 +53,8 @@ pub(super) fn check_response(parameters: &Parameters<'_>) -> Result<(), Authoriz
         return Err(AuthorizeError::ResponseType);
     }
     match parameters.get("response_mode") {
-        None | Some("query") => Ok(()),
-        Some(_) => Err(bad("response_mode", "only query is supported")),
+        None | Some("query" | FORM_POST) => Ok(()),
+        Some(_) => Err(bad("response_mode", "only query and form_post are supported")),
     }
 }
 

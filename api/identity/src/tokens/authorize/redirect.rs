@@ -11,12 +11,33 @@ const LOCALHOST: &str = "http://localhost";
 
 /// A URL that the browser is sent to, with an answer in its query. May hold a code: it can't be printed by accident.
 #[derive(Clone, PartialEq, Eq)]
-pub struct RedirectUrl(String);
+pub struct RedirectUrl(String, Option<Box<PostedAnswer>>);
+
+/// An answer that the browser posts (OAuth 2.0 Form Post Response Mode).
+#[derive(Clone, PartialEq, Eq)]
+pub struct PostedAnswer {
+    /// The redirect URI.
+    pub action: String,
+    /// The answer's parameters.
+    pub fields: Vec<(String, String)>,
+}
 
 impl RedirectUrl {
     /// A registered redirect URI with these parameters added to its query.
     pub(crate) fn new(uri: &str, parameters: &[(&str, &str)]) -> Self {
         with_parameters(uri, parameters)
+    }
+
+    /// A registered redirect URI to which these parameters are posted.
+    pub(super) fn posting(uri: &str, parameters: &[(&str, &str)]) -> Self {
+        let fields = parameters.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
+        Self(uri.to_owned(), Some(Box::new(PostedAnswer { action: uri.to_owned(), fields })))
+    }
+
+    /// The answer, if it is posted: the URL has none then.
+    #[must_use]
+    pub fn posted(&self) -> Option<&PostedAnswer> {
+        self.1.as_deref()
     }
 
     /// The URL, for the `Location` header: ASCII.
@@ -89,7 +110,7 @@ fn with_parameters(uri: &str, parameters: &[(&str, &str)]) -> RedirectUrl {
         encode(value, &mut out);
         separator = "&";
     }
-    RedirectUrl(out)
+    RedirectUrl(out, None)
 }
 
 /// Percent-encodes everything but unreserved characters, so that any reader decodes the same bytes.

@@ -5,11 +5,15 @@ use raft_store_core::{Abort, Level, Read, Stored};
 
 use super::claims::AskedClaims;
 use super::error::{AuthorizeError, PageFault, RedirectFault, RequestFault};
-use super::parameters::{Parameters, audience, bad, bounded, challenge, check_response, check_unserved, hint, max_age};
+use super::parameters::{
+    FORM_POST, Parameters, audience, bad, bounded, challenge, check_response, check_unserved, hint, max_age,
+};
 use super::prompt::{Prompt, Prompts};
+use super::target::Address;
 use crate::audience::Audience;
 use crate::ids::ClientId;
 use crate::keys::KeyCache;
+use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::scope::{Held, ScopeList};
 use crate::session::Acr;
@@ -37,7 +41,7 @@ pub struct AuthorizationRequest(Fields);
 /// A request as it travels.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
-struct Fields {
+pub(super) struct Fields {
     #[prost(string, tag = "1")]
     client_id: String,
     #[prost(string, optional, tag = "2")]
@@ -78,6 +82,18 @@ struct Fields {
     /// The classes of which the sign-in must have one; empty: any.
     #[prost(string, repeated, tag = "22")]
     essential_acr: Vec<String>,
+    /// The hash under which it was pushed; empty: it was not.
+    #[prost(bytes = "vec", tag = "23")]
+    pushed: Vec<u8>,
+    /// Whether its client has signed it.
+    #[prost(bool, tag = "24")]
+    signed: bool,
+    /// Whether the answer is to be posted.
+    #[prost(bool, tag = "25")]
+    form_post: bool,
+    /// Whether the browser that brings a pushed request is the one that opened it. It is found out each time, and never written.
+    #[prost(bool, tag = "26")]
+    in_its_browser: bool,
 }
 
 impl std::fmt::Debug for AuthorizationRequest {
@@ -103,6 +119,12 @@ impl std::fmt::Debug for ParsedRequest {
 }
 
 impl ParsedRequest {
+    /// The same, known to be signed by its client.
+    pub(super) const fn signed(mut self) -> Self {
+        self.request.0.signed = true;
+        self
+    }
+
     /// The request, for the person that `id_token_hint` names. A hint that says nothing is left out, but where nobody
     /// may be asked: then nobody can be the one that is meant.
     ///
@@ -127,6 +149,44 @@ impl ParsedRequest {
 }
 
 impl Fields {
+    /// Whom a request is from, and where and how it wants its answer.
+    pub(super) fn addressed(parameters: &Parameters<'_>) -> Result<(ClientId, Self), PageFault> {
+        for name in ["client_id", "redirect_uri"] {
+            if parameters.is_repeated(name) {
+                return Err(PageFault::Repeated(name));
+            }
+        }
+        let client_id = parameters.get("client_id").ok_or(PageFault::ClientMissing)?;
+        let client_id = ClientId::parse(client_id).map_err(|_| PageFault::ClientUnknown)?;
+        // An empty one is no missing one: whoever sends it means something.
+        let redirect_uri = match parameters.all("redirect_uri").first().copied() {
+            Some("") => return Err(PageFault::RedirectMissing.into()),
+            Some(uri) if uri.len() > MAX_REDIRECT_URI => return Err(PageFault::RedirectUnknown.into()),
+            uri => uri.map(str::to_owned),
+        };
+        // If it is repeated, and differs, nobody knows which one counts.
+        let is_clear = |state: &&str| parameters.all("state").iter().all(|other| other == state);
+        let state = parameters.get("state").filter(|state| state.len() <= MAX_TOLD_STATE).filter(is_clear);
+        let fields = Self {
+            client_id: client_id.to_string(),
+            redirect_uri,
+            state: state.map(str::to_owned),
+            form_post: parameters.get("response_mode") == Some(FORM_POST),
+            ..Self::default()
+        };
+        Ok((client_id, fields))
+    }
+
+    pub(super) fn fault(self, client_id: ClientId, error: AuthorizeError) -> RedirectFault {
+        RedirectFault {
+            client_id,
+            redirect_uri: self.redirect_uri,
+            state: self.state,
+            form_post: self.form_post,
+            error,
+        }
+    }
+
     fn fill(&mut self, parameters: &Parameters<'_>) -> Result<Option<String>, AuthorizeError> {
         let repeated = |name: &String| !REPEATABLE.contains(&name.as_str()) && parameters.is_repeated(name);
         if parameters.0.iter().any(|(name, _)| repeated(name)) {
@@ -186,34 +246,10 @@ impl AuthorizationRequest {
     /// See [`RequestFault`].
     pub fn parse(parameters: &[(String, String)]) -> Result<ParsedRequest, RequestFault> {
         let parameters = Parameters(parameters);
-        for name in ["client_id", "redirect_uri"] {
-            if parameters.is_repeated(name) {
-                return Err(PageFault::Repeated(name).into());
-            }
-        }
-        let client_id = parameters.get("client_id").ok_or(PageFault::ClientMissing)?;
-        let client_id = ClientId::parse(client_id).map_err(|_| PageFault::ClientUnknown)?;
-        // An empty one is no missing one: whoever sends it means something.
-        let redirect_uri = match parameters.all("redirect_uri").first().copied() {
-            Some("") => return Err(PageFault::RedirectMissing.into()),
-            Some(uri) if uri.len() > MAX_REDIRECT_URI => return Err(PageFault::RedirectUnknown.into()),
-            uri => uri.map(str::to_owned),
-        };
-        // If it is repeated, and differs, nobody knows which one counts.
-        let is_clear = |state: &&str| parameters.all("state").iter().all(|other| other == state);
-        let state = parameters.get("state").filter(|state| state.len() <= MAX_TOLD_STATE).filter(is_clear);
-        let mut fields = Fields {
-            client_id: client_id.to_string(),
-            redirect_uri: redirect_uri.clone(),
-            state: state.map(str::to_owned),
-            ..Fields::default()
-        };
+        let (client_id, mut fields) = Fields::addressed(&parameters)?;
         match fields.fill(&parameters) {
             Ok(id_token_hint) => Ok(ParsedRequest { request: Self(fields), id_token_hint }),
-            Err(error) => {
-                let fault = RedirectFault { client_id, redirect_uri, state: fields.state, error };
-                Err(RequestFault::Redirect(Box::new(fault)))
-            }
+            Err(error) => Err(Self(fields).fault(client_id, error)),
         }
     }
 
@@ -233,10 +269,50 @@ impl AuthorizationRequest {
         Ok(Self(fields))
     }
 
-    /// The request as a continuation's payload.
+    /// The request as a continuation's payload. Of a pushed one, the browser carries where it is kept, and what the pages for
+    /// signing in show of it.
     #[must_use]
     pub fn to_bytes(&self) -> Vec<u8> {
+        if self.0.pushed.is_empty() {
+            return self.whole();
+        }
+        let Fields { pushed, client_id, redirect_uri, login_hint, ui_locales, .. } = self.0.clone();
+        Fields { pushed, client_id, redirect_uri, login_hint, ui_locales, ..Fields::default() }.encode_to_vec()
+    }
+
+    pub(super) fn whole(&self) -> Vec<u8> {
         self.0.encode_to_vec()
+    }
+
+    pub(super) fn fault(self, client_id: ClientId, error: AuthorizeError) -> RequestFault {
+        RequestFault::Redirect(Box::new(self.0.fault(client_id, error)))
+    }
+
+    pub(super) fn address(&self) -> Address<'_> {
+        let (client_id, redirect_uri, state) = (self.client_id(), self.redirect_uri(), self.state());
+        Address { client_id, redirect_uri, state, form_post: self.0.form_post }
+    }
+
+    pub(super) const fn is_signed(&self) -> bool {
+        self.0.signed
+    }
+
+    pub(super) fn pushed(&self) -> Option<TokenHash> {
+        TokenHash::from_stored(&self.0.pushed)
+    }
+
+    pub(super) fn pushed_as(mut self, hash: &TokenHash) -> Self {
+        self.0.pushed = hash.as_bytes().to_vec();
+        self
+    }
+
+    pub(super) const fn is_in_its_browser(&self) -> bool {
+        self.0.in_its_browser
+    }
+
+    pub(super) const fn in_its_browser(mut self) -> Self {
+        self.0.in_its_browser = true;
+        self
     }
 
     /// The request from a continuation's payload; `None` when it is none.

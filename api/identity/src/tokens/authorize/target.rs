@@ -9,6 +9,14 @@ use crate::client::{self, AuthMethod, Clients};
 use crate::ids::ClientId;
 use crate::realm::{Realm, Realms};
 
+/// Where a request wants its answer, as sent.
+pub(super) struct Address<'a> {
+    pub(super) client_id: &'a str,
+    pub(super) redirect_uri: Option<&'a str>,
+    pub(super) state: Option<&'a str>,
+    pub(super) form_post: bool,
+}
+
 /// Where a request's answer goes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Target {
@@ -18,22 +26,19 @@ pub(super) struct Target {
     pub(super) registered: String,
     pub(super) state: Option<String>,
     pub(super) issuer: String,
+    /// Whether the answer is posted.
+    form_post: bool,
 }
 
 impl Target {
-    pub(super) fn find(
-        realm: &Realm,
-        client: &Stored<Clients>,
-        sent: Option<&str>,
-        state: Option<&str>,
-    ) -> Result<Self, PageFault> {
+    pub(super) fn find(realm: &Realm, client: &Stored<Clients>, wanted: &Address<'_>) -> Result<Self, PageFault> {
         if !client.row.active {
             return Err(PageFault::ClientSuspended);
         }
         let known = &client.row.redirect_uris;
         let is_public = client.row.token_endpoint_auth_method == AuthMethod::None.stored();
         let by_name = is_public || realm.issuer.starts_with("http://");
-        let (uri, registered) = match (sent, known.as_slice()) {
+        let (uri, registered) = match (wanted.redirect_uri, known.as_slice()) {
             (Some(sent), known) => {
                 (sent, redirect::registered(by_name, known, sent).ok_or(PageFault::RedirectUnknown)?)
             }
@@ -43,7 +48,8 @@ impl Target {
         Ok(Self {
             uri: uri.to_owned(),
             registered: registered.to_owned(),
-            state: state.map(str::to_owned),
+            state: wanted.state.map(str::to_owned),
+            form_post: wanted.form_post && !redirect::is_own_scheme(registered),
             issuer: realm.issuer.clone(),
         })
     }
@@ -52,7 +58,7 @@ impl Target {
     pub(super) fn answer(&self, parameters: &[(&str, &str)]) -> RedirectUrl {
         let state = self.state.as_deref().map(|state| ("state", state));
         let all: Vec<_> = parameters.iter().copied().chain(state).chain([("iss", self.issuer.as_str())]).collect();
-        RedirectUrl::new(&self.uri, &all)
+        if self.form_post { RedirectUrl::posting(&self.uri, &all) } else { RedirectUrl::new(&self.uri, &all) }
     }
 
     pub(super) fn error(&self, error: AuthorizeError) -> Evaluation {
@@ -66,11 +72,9 @@ impl Target {
 pub(super) fn client_and_target(
     read: &impl Read,
     realm: &Stored<Realms>,
-    client_id: &str,
-    redirect_uri: Option<&str>,
-    state: Option<&str>,
+    wanted: &Address<'_>,
 ) -> Result<Result<(Stored<Clients>, Target), PageFault>, Abort> {
-    let Ok(id) = ClientId::parse(client_id) else { return Ok(Err(PageFault::ClientUnknown)) };
+    let Ok(id) = ClientId::parse(wanted.client_id) else { return Ok(Err(PageFault::ClientUnknown)) };
     let Some(client) = client::get(read, &realm.key, &id)? else { return Ok(Err(PageFault::ClientUnknown)) };
-    Ok(Target::find(&realm.row, &client, redirect_uri, state).map(|target| (client, target)))
+    Ok(Target::find(&realm.row, &client, wanted).map(|target| (client, target)))
 }

@@ -59,7 +59,7 @@ fn everything_else_is_told_to_the_client() {
         ("response_type", "code id_token", "unsupported_response_type"),
         ("response_type", "CODE", "unsupported_response_type"),
         ("response_mode", "fragment", "invalid_request"),
-        ("response_mode", "form_post", "invalid_request"),
+        ("response_mode", "form_post.jwt", "invalid_request"),
         ("scope", "nonsense", "invalid_scope"),
         ("scope", "openid \"", "invalid_scope"),
         ("scope", "openid\\", "invalid_scope"),

@@ -47,6 +47,8 @@ pub struct Metadata {
     pub subject_type: Option<String>,
     pub sector_identifier_uri: Option<String>,
     pub backchannel_logout_uri: Option<String>,
+    pub require_pushed_authorization_requests: Option<bool>,
+    pub require_signed_request_object: Option<bool>,
     pub software_statement: Option<String>,
 }
 
@@ -92,6 +94,8 @@ impl Metadata {
         };
         let text = |text: &Option<String>| Some(text.clone().unwrap_or_default());
         let list = |list: &Option<Vec<String>>| Some(list.clone().unwrap_or_default());
+        // Nodes of 0.2 ignore these, and so do all until the upgrade is finalised.
+        let switch = |asked: Option<bool>| Some(level >= Level::PEOPLE && asked.unwrap_or_default());
         let names = |grants: &[GrantType]| grants.iter().map(|grant| grant.name().to_owned()).collect();
         let jwks = self.own_jwks().filter(|_| said(self.jwk.as_ref()).is_none()).map(Value::to_string);
         let patch = ClientPatch {
@@ -117,6 +121,8 @@ impl Metadata {
             id_token_signed_response_alg: text(&self.id_token_signed_response_alg),
             userinfo_signed_response_alg: Some(self.userinfo_alg(level).to_owned()),
             backchannel_logout_uri: Some(self.backchannel_logout_uri(level).to_owned()),
+            require_pushed_authorization_requests: switch(self.require_pushed_authorization_requests),
+            require_signed_request_object: switch(self.require_signed_request_object),
             ..ClientPatch::default()
         };
         Ok(Ok((patch, refused)))
