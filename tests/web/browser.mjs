@@ -86,7 +86,7 @@ export class Browser {
   async go(start, { stop, user, password } = {}) {
     let [url, options] = [String(start), {}];
     for (let step = 0; step < MAX_STEPS; step += 1) {
-      if (stop && url.startsWith(stop)) return { url };
+      if (stop && url.startsWith(stop)) return { url, posted: options.body };
       const response = await this.request(url, options);
       if (response.status >= 301 && response.status <= 308) {
         [url, options] = [new URL(response.headers.get('location'), url).href, {}];

@@ -3,6 +3,7 @@
 import { readFileSync } from 'node:fs';
 import https from 'node:https';
 import { join } from 'node:path';
+import { text as bodyOf } from 'node:stream/consumers';
 
 import { asked, done, ensure, turn } from './conversation.mjs';
 import { closed, look as lookAt, onFirstScreen, person } from './looking.mjs';
@@ -14,10 +15,11 @@ const visits = [];
 const welcome = new URL('/welcome', asked.application.replace('127.0.0.1', 'localhost')).href;
 const application = https.createServer(
   { cert: readFileSync(join(asked.server, 'server.pem')), key: readFileSync(join(asked.server, 'server.key')) },
-  (request, response) => {
+  async (request, response) => {
     const url = new URL(request.url, asked.application);
     if (url.pathname === '/callback') {
-      visits.push(Object.fromEntries(url.searchParams));
+      const parameters = request.method === 'POST' ? new URLSearchParams(await bodyOf(request)) : url.searchParams;
+      visits.push({ ...Object.fromEntries(parameters), method: request.method });
       response.writeHead(303, { location: welcome }).end();
       return;
     }
@@ -107,6 +109,12 @@ await turn();
 await page.goto(authorize({ prompt: 'none' }));
 ensure((await visited(4)).code, `without a page: ${JSON.stringify(visits)}`);
 
+// The answer is posted, by a page that goes on by itself.
+const state = '"><script>alert(1)</script>';
+await page.goto(authorize({ response_mode: 'form_post', state }), { waitUntil: 'commit' });
+const posted = await visited(5);
+ensure(posted.method === 'POST' && posted.code && posted.state === state, `posted: ${JSON.stringify(posted)}`);
+
 // A request that may not be sent back.
 await page.goto(authorize({ redirect_uri: 'https://elsewhere.test/' }));
 ensure(new URL(page.url()).pathname === '/authorize', `an error page: ${await here()}`);
@@ -122,7 +130,7 @@ await look('logout');
 await submitted();
 await look('signed-out');
 await page.goto(authorize({ prompt: 'none' }));
-ensure((await visited(5)).error === 'login_required', `after logout: ${JSON.stringify(visits)}`);
+ensure((await visited(6)).error === 'login_required', `after logout: ${JSON.stringify(visits)}`);
 
 // Somebody whose password an administrator chose.
 await page.goto(authorize());

@@ -6,17 +6,18 @@ use http::header::ACCEPT_LANGUAGE;
 use http::{HeaderMap, HeaderValue};
 use woad_enrolment::forgotten_password;
 use woad_http::RequestRejected;
-use woad_http::page::{ErrorPage, PageFault, PageRenderer, error_page};
+use woad_http::page::{ErrorPage, PageCall, PageFault, PageRenderer, error_page};
+use woad_identity::authorize::PostedAnswer;
 
 use crate::moment::span;
 use crate::shell::Shell;
 use crate::text::Lang;
-use crate::{locale, page};
+use crate::{form_post, locale, page};
 
 /// Characters of a reference that people see.
 const SHOWN: usize = 8;
 
-/// Draws error pages for every protocol.
+/// Draws the pages that every protocol may have to show.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Pages;
 
@@ -52,6 +53,10 @@ impl PageRenderer for Pages {
             shell: Shell::bare(lang, page.realm.as_ref()),
         };
         page::show(page.fault.status(), &template)
+    }
+
+    fn form_post(&self, call: &PageCall, answer: &PostedAnswer) -> Response {
+        form_post::show(call, answer)
     }
 }
 

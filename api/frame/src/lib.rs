@@ -15,6 +15,7 @@ mod csp;
 pub mod csv;
 pub mod error;
 pub mod faults;
+mod form_post;
 pub mod html;
 pub mod input;
 mod kept;

@@ -26,9 +26,9 @@ pub fn show_leading(status: StatusCode, template: &impl Template, on: bool) -> R
     show_under(status, template, if on { csp::LEADING_ON } else { csp::OWN })
 }
 
-/// The same for a page that makes or uses passkeys, which takes a script.
-pub fn show_with_passkeys(status: StatusCode, template: &impl Template, on: bool) -> Response {
-    show_under(status, template, if on { csp::PASSKEYS_LEADING_ON } else { csp::PASSKEYS })
+/// The same for a page that takes a script: to make or use passkeys, or to post an answer.
+pub fn show_with_script(status: StatusCode, template: &impl Template, on: bool) -> Response {
+    show_under(status, template, if on { csp::SCRIPTED_LEADING_ON } else { csp::SCRIPTED })
 }
 
 /// A page with the navigation, which has a script of ours. Without it everything works as well.

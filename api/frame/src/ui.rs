@@ -20,6 +20,7 @@ use crate::visit::Visit;
 const STYLE: &str = include_str!("../assets/style.css");
 const SCRIPT: &str = include_str!("../assets/console.js");
 const PASSKEY_SCRIPT: &str = include_str!("../assets/passkey.js");
+const FORM_POST_SCRIPT: &str = include_str!("../assets/form_post.js");
 const ICON: &str = include_str!("../assets/icon.svg");
 /// Bytes of the digest in a tag: two files of one URL never meet by chance.
 const TAG_BYTES: usize = 12;
@@ -33,6 +34,8 @@ static SCRIPT_TAG: LazyLock<String> = LazyLock::new(|| tag(SCRIPT.as_bytes()));
 static SCRIPT_HREF: LazyLock<String> = LazyLock::new(|| format!("/woad/console.js?v={}", *SCRIPT_TAG));
 static PASSKEY_TAG: LazyLock<String> = LazyLock::new(|| tag(PASSKEY_SCRIPT.as_bytes()));
 static PASSKEY_HREF: LazyLock<String> = LazyLock::new(|| format!("/woad/passkey.js?v={}", *PASSKEY_TAG));
+static FORM_POST_TAG: LazyLock<String> = LazyLock::new(|| tag(FORM_POST_SCRIPT.as_bytes()));
+static FORM_POST_HREF: LazyLock<String> = LazyLock::new(|| format!("/woad/form-post.js?v={}", *FORM_POST_TAG));
 static ICON_TAG: LazyLock<String> = LazyLock::new(|| tag(ICON.as_bytes()));
 static STYLE_HREF: LazyLock<String> = LazyLock::new(|| format!("/woad/style.css?v={}", *STYLE_TAG));
 
@@ -68,6 +71,18 @@ pub fn passkey_script_href() -> &'static str {
 #[expect(clippy::unused_async, reason = "handlers are asynchronous")]
 pub async fn passkey_script(_: Services, call: AssetCall) -> Response {
     file(&call.uri, &call.headers, "text/javascript; charset=utf-8", PASSKEY_SCRIPT.as_bytes(), &PASSKEY_TAG)
+}
+
+/// Where the script is that posts an answer to an application.
+#[must_use]
+pub fn form_post_script_href() -> &'static str {
+    &FORM_POST_HREF
+}
+
+/// `GET /woad/form-post.js`.
+#[expect(clippy::unused_async, reason = "handlers are asynchronous")]
+pub async fn form_post_script(_: Services, call: AssetCall) -> Response {
+    file(&call.uri, &call.headers, "text/javascript; charset=utf-8", FORM_POST_SCRIPT.as_bytes(), &FORM_POST_TAG)
 }
 
 /// `GET /woad/style.css`.

@@ -11,6 +11,8 @@ pub const SESSION: Cookie = Cookie("__Host-woad");
 pub const PRE_LOGIN: Cookie = Cookie("__Host-woad-csrf");
 /// The token of a sign-in for which something is missing.
 pub const SIGN_IN: Cookie = Cookie("__Host-woad-sign-in");
+/// By which the browser is known that has opened a pushed authorization request.
+pub const REQUEST: Cookie = Cookie("__Host-woad-request");
 /// By which a browser that has signed in before is known.
 pub const DEVICE: Cookie = Cookie("__Host-woad-device");
 /// The language that somebody chose on our pages, as a BCP 47 tag.

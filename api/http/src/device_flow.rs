@@ -60,16 +60,16 @@ impl DeviceFlow {
         before & !u64::from(u32::MAX) == device && now.wrapping_sub(then) < SHORTEST_MS
     }
 
-    /// Lets a client ask for a device code without credentials, and counts it for its address: each code is a record at
-    /// every replica.
+    /// Lets a client ask for a device code or push a request without credentials, and counts it for its address: each is a record at
+    /// every replica. `what` names them in the refusal.
     ///
     /// # Errors
     /// 429, when the address has asked for too many.
-    pub fn admit(&self, context: &RequestContext) -> Result<(), OAuthError> {
+    pub fn admit(&self, context: &RequestContext, what: &str) -> Result<(), OAuthError> {
         let Some(address) = context.client() else { return Ok(()) };
         let source = Source::of(address);
         self.asked.admit(source, self.asked.named(b""), self.asked.credential(b"", b"")).map_err(|throttled| {
-            let error = OAuthError::new(Code::TemporarilyUnavailable, "Too many device codes for this address");
+            let error = OAuthError::new(Code::TemporarilyUnavailable, format!("Too many {what} for this address"));
             error.with_status(StatusCode::TOO_MANY_REQUESTS).with_retry_after(throttled.wait.as_secs() + 1)
         })?;
         self.asked.failed(source, None);

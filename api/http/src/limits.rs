@@ -102,7 +102,7 @@ pub const CORS_MAX_AGE_SECONDS: u32 = 3600;
 /// Failed authentications of one source, where nobody says otherwise: a program with an outdated secret that tries every
 /// second is heard, a guesser is not helped.
 pub const FAILURES: ThrottleLimits = ThrottleLimits { burst: 300, per_minute: 60 };
-/// Device codes that clients of one address ask for without credentials: a course of many people gets through at once,
+/// Device codes and pushed requests of clients at one address that have no credentials: a course of many people gets through at once,
 /// and nobody fills the replicas' disks.
 pub const DEVICE_CODES: ThrottleLimits = ThrottleLimits { burst: 1_000, per_minute: 300 };
 /// Bytes of free text in an error's description: the rest is cut.

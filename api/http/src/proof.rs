@@ -4,7 +4,9 @@
 
 use raft_store_core::{Freshness, Read as _, Stored, View};
 use woad_identity::ClientId;
-use woad_identity::client::{self, Assertion, AuthMethod, ClientCertificate, FetchedKeys, KeySet, Registered};
+use woad_identity::client::{
+    self, Assertion, AuthMethod, ClientCertificate, FetchedKeys, KeySet, Registered, RequestObject,
+};
 use woad_identity::realm::Realms;
 
 use crate::certificates::NoCertificate;
@@ -17,6 +19,20 @@ pub(crate) struct Completing<'a> {
     pub(crate) services: &'a Services,
     pub(crate) context: &'a RequestContext,
     pub(crate) realm: &'a Stored<Realms>,
+}
+
+impl Services {
+    /// The keys at the `jwks_uri` of the client that a request object names; `None`: it has none, or they can't be fetched.
+    pub async fn keys_for_request(
+        &self,
+        context: &RequestContext,
+        realm: &Stored<Realms>,
+        object: &RequestObject,
+    ) -> Option<FetchedKeys> {
+        let completing = Completing { services: self, context, realm };
+        let uri = completing.registered(object.client_id(), |_| true).await?.jwks_uri?;
+        completing.fetched(object.client_id(), &uri, |keys| object.is_signed_by(keys)).await
+    }
 }
 
 impl Completing<'_> {

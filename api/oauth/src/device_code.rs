@@ -113,7 +113,7 @@ async fn ask(services: &Services, call: &ClientCall) -> Result<Response, DeviceC
 /// wrong ones are refused.
 pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Response, OAuthError> {
     if call.credentials.method == AuthMethod::None {
-        services.device_flow.admit(&call.context)?;
+        services.device_flow.admit(&call.context, "device codes")?;
     }
     let answer = ask(&services, &call).await;
     if let Err(DeviceCodeError::Client(no_client)) = &answer {

@@ -191,7 +191,7 @@ async fn a_client_is_told_by_redirect_what_is_wrong_with_its_request() {
         (app.replace("=S256", "=plain"), "invalid_request"),
         (format!("{WEB}&prompt=none"), "consent_required"),
         (format!("{WEB}&resource=x"), "invalid_target"),
-        (format!("{WEB}&request=eyJhbGciOiJub25lIn0.e30."), "request_not_supported"),
+        (format!("{WEB}&request=eyJhbGciOiJub25lIn0.e30."), "invalid_request_object"),
         (format!("{WEB}&request_uri=https%3A%2F%2Frp.example%2Frequest"), "request_uri_not_supported"),
     ] {
         let answer = world.authorize(&query, Some(&cookie)).await;

@@ -206,6 +206,7 @@ fn every_route_says_what_it_requires() {
             "POST /userinfo AccessToken",
             "POST /token ClientCredentials",
             "POST //token ClientCredentials",
+            "POST /par ClientCredentials",
             "POST /devicecode ClientCredentials",
             "POST /introspect ClientCredentials",
             "POST /revoke ClientCredentials",

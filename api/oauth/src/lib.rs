@@ -8,6 +8,7 @@ mod device_code;
 mod discovery;
 mod introspect;
 mod jwk;
+mod push;
 mod register;
 mod revoke;
 mod token;
@@ -42,9 +43,13 @@ mod people_test;
 #[cfg(test)]
 mod people_testing;
 #[cfg(test)]
+mod push_test;
+#[cfg(test)]
 mod rates_test;
 #[cfg(test)]
 mod rules_test;
+#[cfg(test)]
+mod signing_testing;
 #[cfg(test)]
 mod testing;
 #[cfg(test)]
@@ -72,6 +77,7 @@ pub fn routes() -> Routes<Services> {
         .with(Route::post("/userinfo", userinfo::handle).with_cors())
         .with(Route::post("/token", token::handle).with_cors())
         .with(Route::post("//token", token::handle).with_cors())
+        .with(Route::post("/par", push::handle).with_cors())
         .with(Route::post("/devicecode", device_code::handle).with_cors())
         .with(Route::post("/introspect", introspect::handle).with_cors())
         .with(Route::post("/revoke", revoke::handle).with_cors())

@@ -7,7 +7,7 @@ use http::StatusCode;
 use raft_store_core::{Abort, Freshness, Read, TxDecision};
 use url::Url;
 use woad_http::Services;
-use woad_http::page::{OwnFormCall, PageCall, PageFault};
+use woad_http::page::{OwnFormCall, PageCall, PageFault, to_client};
 use woad_identity::authorize::{self, Approval, CodeSeed, ConsentAsk, Consented, Evaluation, RedirectUrl};
 use woad_identity::consent::Remember;
 use woad_identity::scope::ScopeList;
@@ -15,7 +15,7 @@ use woad_identity::session::LiveSession;
 use woad_identity::{csrf, realm};
 
 use crate::client_words::{self, ClientWords};
-use crate::error::PageError;
+use crate::error::{PageError, Pages};
 use crate::html::{around, escaped};
 use crate::pending::Pending;
 use crate::scopes::OwnWords;
@@ -65,8 +65,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     }
     let mut visit = Visit::new(services, call);
     let text = visit.call.query.get("continue").unwrap_or_default().to_owned();
-    let pending = visit.view(Freshness::Local, |view| Pending::open(view, &visit.call.realm, &text)).await?;
-    let pending = pending.ok_or_else(|| visit.fail(PageFault::Stale))?;
+    let pending = waiting(&visit, &text).await?;
     visit.speak(pending.request.ui_locales());
     let next = visit.view(Freshness::Linearizable, |view| next(&visit, view, &pending)).await?;
     Ok(match next {
@@ -75,9 +74,21 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         Next::SecondFactor => page::see_other(&factor::step_up_address(&pending.text)),
         Next::Rules => page::see_other(&rules::address(Some(&pending.text))),
         Next::Authorize => page::see_other(&pending.authorize()),
-        Next::Client(url) => page::see_other(url.as_str()),
+        Next::Client(url) => to_client(&Pages, &visit.call, &url),
         Next::Refused(fault) => return Err(visit.fail(fault)),
     })
+}
+
+/// The request in a continuation. A quorum is asked before it is called stale: it may have been pushed a moment ago.
+async fn waiting(visit: &Visit, text: &str) -> Result<Pending, PageError> {
+    let opener = visit.call.opener();
+    for fresh in [Freshness::Local, Freshness::Linearizable] {
+        let found = visit.view(fresh, |view| Pending::resume(view, &visit.call.realm, text, opener.as_ref())).await?;
+        if let Some(pending) = found {
+            return Ok(pending);
+        }
+    }
+    Err(visit.fail(PageFault::Stale))
 }
 
 fn next(visit: &Visit, read: &impl Read, pending: &Pending) -> Result<Next, Abort> {
@@ -158,8 +169,7 @@ pub(crate) async fn submit(services: Services, OwnFormCall(call): OwnFormCall) -
     let visit = Visit::new(services, call);
     let form = &visit.call.form;
     let text = form.get("continue").unwrap_or_default();
-    let pending = visit.view(Freshness::Local, |view| Pending::open(view, &visit.call.realm, text)).await?;
-    let pending = pending.ok_or_else(|| visit.fail(PageFault::Stale))?;
+    let pending = waiting(&visit, text).await?;
     if form.has("abort") {
         return deny(&visit, &pending).await;
     }
@@ -173,7 +183,7 @@ pub(crate) async fn submit(services: Services, OwnFormCall(call): OwnFormCall) -
     let seed = CodeSeed { code: visit.random()?, grant: visit.random()? };
     let approved = visit.transact(|tx| approve(&visit, tx, &pending, &approval, &seed)).await?;
     match approved {
-        Ok(url) => Ok(page::see_other(url.as_str())),
+        Ok(url) => Ok(to_client(&Pages, &visit.call, &url)),
         Err(evaluation) => otherwise(&visit, &pending, *evaluation),
     }
 }
@@ -202,7 +212,7 @@ fn otherwise(visit: &Visit, pending: &Pending, evaluation: Evaluation) -> Result
         Evaluation::Rules => Ok(page::see_other(&rules::address(Some(&pending.text)))),
         Evaluation::RedirectError { url, error } => {
             tracing::info!(client_id = pending.request.client_id(), %error, "authorization refused");
-            Ok(page::see_other(url.as_str()))
+            Ok(to_client(&Pages, &visit.call, &url))
         }
         Evaluation::Refused(fault) => Err(visit.fail(fault.into())),
         Evaluation::Consent(_) | Evaluation::Grant(_) => Err(visit.fail(PageFault::Stale)),

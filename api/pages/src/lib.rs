@@ -159,6 +159,7 @@ pub fn routes() -> Routes<Services> {
         .with(Route::post("/link/{token}", link::submit))
         .with(Route::get("/woad/style.css", ui::style))
         .with(Route::get("/woad/console.js", ui::script))
+        .with(Route::get("/woad/form-post.js", ui::form_post_script))
         .with(Route::get("/woad/passkey.js", ui::passkey_script))
         .with(Route::get("/woad/icon.svg", ui::icon))
         .with(Route::get("/woad/logo", ui::logo))

@@ -3,6 +3,7 @@
 use raft_store_core::{Abort, Read, Stored};
 use woad_identity::authorize::{self, Arrival, AuthorizationRequest, MAX_WAIT};
 use woad_identity::continuation::{self, Kind};
+use woad_identity::opaque::TokenHash;
 use woad_identity::realm::Realms;
 use woad_identity::session::LiveSession;
 use woad_identity::{ClientId, RealmId, client};
@@ -26,9 +27,28 @@ pub(crate) struct Pending {
 impl Pending {
     /// Opens a continuation; `None` if it is not one of this realm's, or is older than [`MAX_WAIT`].
     pub(crate) fn open(read: &impl Read, realm: &Stored<Realms>, text: &str) -> Result<Option<Self>, Abort> {
+        Self::read(read, realm, text, |payload| Ok(AuthorizationRequest::from_bytes(payload)))
+    }
+
+    /// The same with all of a pushed request, of which the continuation has a part; `None` in another browser than its own.
+    pub(crate) fn resume(
+        read: &impl Read,
+        realm: &Stored<Realms>,
+        text: &str,
+        opener: Option<&TokenHash>,
+    ) -> Result<Option<Self>, Abort> {
+        Self::read(read, realm, text, |payload| authorize::resume(read, &realm.key, payload, opener))
+    }
+
+    fn read(
+        read: &impl Read,
+        realm: &Stored<Realms>,
+        text: &str,
+        request: impl FnOnce(&[u8]) -> Result<Option<AuthorizationRequest>, Abort>,
+    ) -> Result<Option<Self>, Abort> {
         let opened = continuation::open(read, &realm.key, Kind::Authorization, text, MAX_WAIT)?;
         let Some(opened) = opened else { return Ok(None) };
-        let Some(request) = AuthorizationRequest::from_bytes(&opened.payload) else { return Ok(None) };
+        let Some(request) = request(&opened.payload)? else { return Ok(None) };
         let client_name = match ClientId::parse(request.client_id()) {
             Ok(id) => client::name(read, &realm.key, &id)?,
             Err(_) => None,

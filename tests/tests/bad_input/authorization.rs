@@ -148,9 +148,9 @@ pub(crate) async fn bad_requests_go_back_with_the_right_error_and_without_a_code
         ("nobody is signed in", vec![("prompt", "none")], "login_required"),
         ("deep claims", vec![("claims", &deep)], "invalid_request"),
         ("quoted scope", vec![("scope", "openid \"x\"")], "invalid_scope"),
-        ("form_post", vec![("response_mode", "form_post")], "invalid_request"),
+        ("signed answer", vec![("response_mode", "form_post.jwt")], "invalid_request"),
         ("fragment", vec![("response_mode", "fragment")], "invalid_request"),
-        ("request", vec![("request", "eyJhbGciOiJub25lIn0.e30.")], "request_not_supported"),
+        ("request", vec![("request", "eyJhbGciOiJub25lIn0.e30.")], "invalid_request_object"),
         ("request_uri", vec![("request_uri", "http://169.254.169.254/")], "request_uri_not_supported"),
     ];
     for (name, further, error) in table {

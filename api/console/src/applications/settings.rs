@@ -194,5 +194,7 @@ fn proof() -> Vec<Setting> {
         Field("token_endpoint_auth_method"), One(METHODS), "applications-method", "applications-method-hint", always;
         Field("jwk"), Lines, "applications-keys", "applications-keys-hint", always;
         Field("jwks_uri"), Line("url"), "applications-keys-at", "applications-keys-at-hint", always;
+        Field("require_pushed_authorization_requests"), Tick, "applications-pushes", "applications-pushes-hint", signs_in;
+        Field("require_signed_request_object"), Tick, "applications-signs", "applications-signs-hint", signs_in;
     }
 }

@@ -146,6 +146,10 @@ applications-method-key = Mit einer Signatur durch ihren eigenen Schlüssel (pri
 applications-method-none = Mit nichts: Sie kann kein Geheimnis hüten (none)
 applications-keys = Ihre öffentlichen Schlüssel
 applications-keys-hint = Für eine Signatur durch ihren eigenen Schlüssel: PEM oder ein JSON Web Key Set.
+applications-pushes = Sie muss ihre Anfragen vorab senden
+applications-pushes-hint = Sie sendet jede Anfrage für eine Anmeldung selbst hierher, damit niemand sie im Browser ändern kann (PAR).
+applications-signs = Sie muss ihre Anfragen signieren
+applications-signs-hint = Anfragen für eine Anmeldung gelten nur, wenn sie mit einem ihrer Schlüssel signiert sind (JAR).
 applications-keys-at = Oder die Adresse, an der sie sie veröffentlicht
 applications-keys-at-hint = Sie beginnt mit https://.
 

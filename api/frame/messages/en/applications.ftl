@@ -146,6 +146,10 @@ applications-method-key = A signature with its own key (private_key_jwt)
 applications-method-none = Nothing: it can keep no secret (none)
 applications-keys = Its public keys
 applications-keys-hint = Needed for a signature with its own key: PEM, or a JSON Web Key Set.
+applications-pushes = It has to push its requests
+applications-pushes-hint = It sends each request for a sign-in here itself, so that nobody can change it in the browser (PAR).
+applications-signs = It has to sign its requests
+applications-signs-hint = Requests for a sign-in count only if they are signed with one of its keys (JAR).
 applications-keys-at = Or the address where it publishes them
 applications-keys-at-hint = It begins with https://.
 

@@ -152,6 +152,10 @@ applications-method-key = Une signature avec sa propre clé (private_key_jwt)
 applications-method-none = Aucun : elle ne peut pas garder de secret (none)
 applications-keys = Ses clés publiques
 applications-keys-hint = Nécessaires pour signer avec sa propre clé : PEM, ou un JSON Web Key Set.
+applications-pushes = Elle doit envoyer ses demandes à l’avance
+applications-pushes-hint = Elle envoie elle-même chaque demande de connexion, pour que personne ne puisse la modifier dans le navigateur (PAR).
+applications-signs = Elle doit signer ses demandes
+applications-signs-hint = Les demandes de connexion ne comptent que si elles sont signées avec l’une de ses clés (JAR).
 applications-keys-at = Ou l’adresse où elle les publie
 applications-keys-at-hint = Elle commence par https://.
 

@@ -152,6 +152,10 @@ applications-method-key = Una firma con la sua chiave (private_key_jwt)
 applications-method-none = Niente: non può custodire un segreto (none)
 applications-keys = Le sue chiavi pubbliche
 applications-keys-hint = Servono per firmare con la propria chiave: PEM, o un JSON Web Key Set.
+applications-pushes = Deve inviare le richieste in anticipo
+applications-pushes-hint = Invia qui da sé ogni richiesta di accesso, così nessuno può modificarla nel browser (PAR).
+applications-signs = Deve firmare le richieste
+applications-signs-hint = Le richieste di accesso valgono solo se firmate con una delle sue chiavi (JAR).
 applications-keys-at = Oppure l’indirizzo a cui le pubblica
 applications-keys-at-hint = Inizia con https://.
 

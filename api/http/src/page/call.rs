@@ -71,6 +71,12 @@ impl PageCall {
         self.session.or_else(|| self.cookie(cookie::PRE_LOGIN).and_then(TokenHash::of_presented))
     }
 
+    /// The hash of the token by which this browser has opened pushed requests.
+    #[must_use]
+    pub fn opener(&self) -> Option<TokenHash> {
+        self.cookie(cookie::REQUEST).and_then(TokenHash::of_presented)
+    }
+
     /// Whether the posted form was shown to this browser by one of our own pages.
     ///
     /// # Errors

@@ -9,11 +9,11 @@ mod tests;
 use std::sync::Arc;
 
 use axum::response::{IntoResponse, Response};
-use http::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, RETRY_AFTER};
+use http::header::{ACCEPT_LANGUAGE, CONTENT_TYPE, LOCATION, RETRY_AFTER};
 use http::request::Parts;
 use http::{HeaderMap, HeaderValue, Method, StatusCode};
 use raft_store_core::{Denied, StoreError, Stored};
-use woad_identity::authorize;
+use woad_identity::authorize::{self, PostedAnswer, RedirectUrl};
 use woad_identity::realm::Realms;
 
 use crate::context::RequestContext;
@@ -68,6 +68,7 @@ impl From<authorize::PageFault> for PageFault {
             authorize::PageFault::Repeated(_) => Self::BadRequest,
             authorize::PageFault::RedirectMissing => Self::RedirectMissing,
             authorize::PageFault::RedirectUnknown => Self::RedirectUri,
+            authorize::PageFault::RequestGone => Self::Stale,
         }
     }
 }
@@ -187,6 +188,23 @@ impl ErrorPage {
 pub trait PageRenderer: Send + Sync {
     /// An error page, with its status. `Retry-After` is added by [`error_page`].
     fn error(&self, page: &ErrorPage) -> Response;
+
+    /// The page that posts an answer to a client.
+    fn form_post(&self, call: &PageCall, answer: &PostedAnswer) -> Response;
+}
+
+/// Sends the browser to a client with the answer to its request. 303: the browser follows by `GET`, and does not send a posted
+/// form again (RFC 9700 §4.12).
+#[must_use]
+pub fn to_client(renderer: &dyn PageRenderer, call: &PageCall, url: &RedirectUrl) -> Response {
+    if let Some(answer) = url.posted() {
+        return renderer.form_post(call, answer);
+    }
+    // Registered URLs with encoded parameters are visible ASCII.
+    HeaderValue::from_str(url.as_str()).map_or_else(
+        |_| StatusCode::BAD_REQUEST.into_response(),
+        |url| (StatusCode::SEE_OTHER, [(LOCATION, url)]).into_response(),
+    )
 }
 
 /// Shows an error page.
@@ -209,5 +227,10 @@ impl PageRenderer for PlainPages {
         let text = format!("Error: {}. Reference: {}\n", page.fault.name(), page.reference);
         let plain = (CONTENT_TYPE, HeaderValue::from_static("text/plain; charset=utf-8"));
         (page.fault.status(), [plain], text).into_response()
+    }
+
+    fn form_post(&self, _: &PageCall, answer: &PostedAnswer) -> Response {
+        let fields = url::form_urlencoded::Serializer::new(String::new()).extend_pairs(&answer.fields).finish();
+        format!("Post to {}: {fields}\n", answer.action).into_response()
     }
 }

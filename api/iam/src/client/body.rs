@@ -120,6 +120,10 @@ pub(super) struct ClientBody {
     #[serde(deserialize_with = "given")]
     backchannel_logout_uri: Option<String>,
     #[serde(deserialize_with = "given")]
+    require_signed_request_object: Option<bool>,
+    #[serde(deserialize_with = "given")]
+    require_pushed_authorization_requests: Option<bool>,
+    #[serde(deserialize_with = "given")]
     requests_per_minute: Option<u32>,
     #[serde(deserialize_with = "given")]
     id_token_signed_response_alg: Option<String>,
@@ -210,6 +214,8 @@ impl ClientBody {
             approved_for_everybody: self.approved_for_everybody,
             require_second_factor: self.require_second_factor,
             backchannel_logout_uri: self.backchannel_logout_uri,
+            require_signed_request_object: self.require_signed_request_object,
+            require_pushed_authorization_requests: self.require_pushed_authorization_requests,
             requests_per_minute: self.requests_per_minute,
             id_token_signed_response_alg: self.id_token_signed_response_alg,
             userinfo_signed_response_alg: self.userinfo_signed_response_alg,

@@ -4,22 +4,26 @@
 //! back here, and to `/consent`. It is evaluated in the transaction that issues the code, so that nothing can change in
 //! between.
 
+mod came;
+
 #[cfg(test)]
 mod tests;
 
 use axum::response::{IntoResponse, Response};
-use http::header::LOCATION;
+use http::header::{LOCATION, SET_COOKIE};
 use http::{HeaderValue, StatusCode};
 use raft_store_core::{Abort, Freshness, Read, StoreError, Stored, Tx, TxDecision};
+use woad_http::page::to_client;
 use woad_http::services::NoRandomness;
-use woad_http::{PageFault, ParametersCall, Services, error_page};
+use woad_http::{PageFault, ParametersCall, Services, cookie, error_page};
 use woad_identity::authorize::{
-    self, Arrival, AuthorizationRequest, CodeSeed, Consented, Evaluation, MAX_WAIT, ParsedRequest, RedirectFault,
-    RedirectUrl, RequestFault,
+    self, Arrival, AuthorizationRequest, CodeSeed, Consented, Evaluation, MAX_WAIT, RedirectUrl, RequestFault,
 };
 use woad_identity::continuation::{self, Kind};
 use woad_identity::realm::{self, Realms};
 use woad_identity::session;
+
+use came::Came;
 
 /// Characters of a parameter that are logged.
 const MAX_LOGGED: usize = 256;
@@ -57,30 +61,6 @@ enum Next {
     Page(PageFault),
 }
 
-/// A request as it came.
-enum Came {
-    /// From the client.
-    Fresh(Box<ParsedRequest>),
-    /// From the client, with an error that the client is told by redirect if the redirect URI is its own.
-    Faulty(RedirectFault),
-    /// Back from a page of ours, as a continuation.
-    Back(String),
-}
-
-impl Came {
-    fn of(parameters: &[(String, String)]) -> Result<Self, authorize::PageFault> {
-        // Beside a continuation, all other parameters are ignored.
-        if let Some((_, text)) = parameters.iter().find(|(name, _)| name == CONTINUE) {
-            return Ok(Self::Back(text.clone()));
-        }
-        match AuthorizationRequest::parse(parameters) {
-            Ok(parsed) => Ok(Self::Fresh(Box::new(parsed))),
-            Err(RequestFault::Redirect(fault)) => Ok(Self::Faulty(*fault)),
-            Err(RequestFault::Page(fault)) => Err(fault),
-        }
-    }
-}
-
 /// A parsed request, and the continuation that it came in, if any.
 struct Resolved {
     request: AuthorizationRequest,
@@ -93,23 +73,35 @@ impl Resolved {
         services: &Services,
         read: &impl Read,
         realm: &Stored<Realms>,
-        came: &Came,
+        (call, came): (&ParametersCall, &Came),
     ) -> Result<Result<Self, Next>, Abort> {
-        Ok(match came {
-            Came::Fresh(parsed) => {
-                let request = parsed.clone().resolve(read, realm, &services.keys)?;
-                Ok(Self { request, login_after_ms: None, continuation: None })
-            }
-            Came::Faulty(fault) => Err(told(authorize::refused(read, realm, fault)?)),
-            Came::Back(text) => {
-                let opened = continuation::open(read, &realm.key, Kind::Authorization, text, MAX_WAIT)?;
-                let opened = opened.and_then(|opened| {
-                    let request = AuthorizationRequest::from_bytes(&opened.payload)?;
-                    Some(Self { request, login_after_ms: Some(opened.issued_ms), continuation: Some(text.clone()) })
-                });
-                opened.ok_or(Next::Page(PageFault::Stale))
-            }
+        let fresh = |request| Self { request, login_after_ms: None, continuation: None };
+        let parsed = match came {
+            Came::Open(parsed) => Ok(parsed.as_ref().clone()),
+            Came::Signed(signed, fetched) => signed.verify(read, realm, fetched.as_ref())?,
+            Came::Pushed(request) => return Ok(Ok(fresh(request.as_ref().clone()))),
+            Came::Faulty(fault) => Err(fault.clone()),
+            Came::Back(text) => return Ok(Self::back(read, realm, call, text)?.ok_or(Next::Page(PageFault::Stale))),
+        };
+        Ok(match parsed {
+            Ok(parsed) => Ok(fresh(parsed.resolve(read, realm, &services.keys)?)),
+            Err(RequestFault::Redirect(fault)) => Err(told(authorize::refused(read, realm, &fault)?)),
+            Err(RequestFault::Page(fault)) => Err(Next::Page(fault.into())),
         })
+    }
+
+    fn back(
+        read: &impl Read,
+        realm: &Stored<Realms>,
+        call: &ParametersCall,
+        text: &str,
+    ) -> Result<Option<Self>, Abort> {
+        let Some(opened) = continuation::open(read, &realm.key, Kind::Authorization, text, MAX_WAIT)? else {
+            return Ok(None);
+        };
+        let request = authorize::resume(read, &realm.key, &opened.payload, call.page.opener().as_ref())?;
+        let (login_after_ms, continuation) = (Some(opened.issued_ms), Some(text.to_owned()));
+        Ok(request.map(|request| Self { request, login_after_ms, continuation }))
     }
 
     /// Sends the request on to a page of ours. If it came in a continuation, that one is used again, because it says
@@ -139,12 +131,18 @@ fn told(evaluation: Evaluation) -> Next {
 
 /// `GET /authorize`.
 pub(crate) async fn show(services: Services, call: ParametersCall) -> Response {
-    let came = match Came::of(&call.parameters) {
-        Ok(came) => came,
-        Err(fault) => return refused(&services, &call, fault),
+    let mut opener = None;
+    let next = match Came::of(&services, &call, &mut opener).await {
+        Ok(Came::Faulty(RequestFault::Page(fault))) => return refused(&services, &call, fault),
+        Ok(came) => go(&services, &call, &came).await,
+        Err(error) => Err(error),
     };
-    let next = go(&services, &call, &came).await;
-    respond(&services, &call, next)
+    let mut response = respond(&services, &call, next);
+    // Also with an error page: the request may have been opened all the same.
+    if let Some(opener) = opener.and_then(|token| cookie::REQUEST.set(token.reveal(), None)) {
+        response.headers_mut().append(SET_COOKIE, opener);
+    }
+    response
 }
 
 async fn go(services: &Services, call: &ParametersCall, came: &Came) -> Result<Next, NoAnswer> {
@@ -163,7 +161,7 @@ fn evaluate(
     let Some(realm) = realm::get(tx, &call.page.realm.key)? else {
         return Ok(TxDecision::NoWrite(Next::Page(PageFault::NotFound)));
     };
-    let resolved = match Resolved::of(services, tx, &realm, came)? {
+    let resolved = match Resolved::of(services, tx, &realm, (call, came))? {
         Ok(resolved) => resolved,
         Err(next) => return Ok(TxDecision::NoWrite(next)),
     };
@@ -198,13 +196,17 @@ fn evaluate(
 /// `POST /authorize`: redirects to the same request by `GET`. A browser does not send the session cookie along with a
 /// form that another site posts, but does when it follows the redirect.
 pub(crate) async fn submit(services: Services, call: ParametersCall) -> Response {
-    let came = match Came::of(&call.parameters) {
+    if let Some(query) = came::query_of_pushed(&call.parameters) {
+        return see_other(&format!("{PATH}?{query}"));
+    }
+    let came = match Came::of(&services, &call, &mut None).await {
+        Ok(Came::Faulty(RequestFault::Page(fault))) => return refused(&services, &call, fault),
         Ok(came) => came,
-        Err(fault) => return refused(&services, &call, fault),
+        Err(error) => return respond(&services, &call, Err(error)),
     };
     let request = call.page.context.request();
     let looked = services.store.view(&request, Freshness::Linearizable, |view| {
-        let resolved = match Resolved::of(&services, view, &call.page.realm, &came)? {
+        let resolved = match Resolved::of(&services, view, &call.page.realm, (&call, &came))? {
             Ok(resolved) => resolved,
             Err(next) => return Ok(next),
         };
@@ -226,10 +228,10 @@ fn refused(services: &Services, call: &ParametersCall, fault: authorize::PageFau
 
 fn respond(services: &Services, call: &ParametersCall, next: Result<Next, NoAnswer>) -> Response {
     match next {
-        Ok(Next::Code(url)) => see_other(url.as_str()),
+        Ok(Next::Code(url)) => to_client(services.pages.as_ref(), &call.page, &url),
         Ok(Next::Client(url, error)) => {
             tracing::info!(reason = %error, error = error.code(), "authorization refused");
-            see_other(url.as_str())
+            to_client(services.pages.as_ref(), &call.page, &url)
         }
         Ok(Next::Onwards(path, text)) => see_other(&format!("{path}?{CONTINUE}={text}")),
         Ok(Next::Page(fault)) => {
@@ -273,7 +275,7 @@ fn page(services: &Services, call: &ParametersCall, fault: PageFault) -> Respons
 
 /// 303: the browser follows by `GET`, and does not send the posted form again (RFC 9700 §4.12).
 fn see_other(url: &str) -> Response {
-    // Our own URLs, and registered ones with encoded parameters, are visible ASCII.
+    // Our own URLs are visible ASCII.
     HeaderValue::from_str(url).map_or_else(
         |_| StatusCode::BAD_REQUEST.into_response(),
         |url| (StatusCode::SEE_OTHER, [(LOCATION, url)]).into_response(),

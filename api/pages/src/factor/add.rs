@@ -77,7 +77,7 @@ async fn draw(
         is_voluntary,
         shell: Shell { failed: status.is_client_error(), ..shell },
     };
-    Ok(page::show_with_passkeys(status, &template, waiting.leads_on()))
+    Ok(page::show_with_script(status, &template, waiting.leads_on()))
 }
 
 /// `GET /login/factor/new`.

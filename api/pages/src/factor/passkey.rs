@@ -83,24 +83,21 @@ async fn draw(
         shell: Shell { failed: status.is_client_error(), ..shell },
     };
     let leads_on = onwards.and_then(Onwards::request).is_some_and(|request| request.leads_on);
-    let mut response = page::show_with_passkeys(status, &template, leads_on);
+    let mut response = page::show_with_script(status, &template, leads_on);
     if let Some(cookie) = cookie {
         response.headers_mut().append(SET_COOKIE, cookie);
     }
     Ok(response)
 }
 
-/// `GET /login/passkey`. At another of the realm's host names it leads to the issuer's.
+/// `GET /login/passkey`. At another of the realm's host names it leads to the issuer's login page, not to this one there: behind
+/// a proxy that rewrites `Host`, that would never end.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
     }
     let mut visit = Visit::new(services, call);
     let onwards = onwards(&mut visit).await?;
-    if let Some(party) = RelyingParty::of(&visit.call.realm.row).filter(|party| !passkey_form::is_here(&visit, party)) {
-        let query = onwards.map(|onwards| format!("?continue={}", onwards.text())).unwrap_or_default();
-        return Ok(page::see_other(&format!("{}/login/passkey{query}", party.origin)));
-    }
     draw(&visit, onwards.as_ref(), (StatusCode::OK, None)).await
 }
 

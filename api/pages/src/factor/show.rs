@@ -68,7 +68,7 @@ async fn draw(
         shell: Shell { failed: status.is_client_error(), ..shell },
     };
     Ok(match template.passkeys {
-        Passkeys::Here(_) => page::show_with_passkeys(status, &template, waiting.leads_on()),
+        Passkeys::Here(_) => page::show_with_script(status, &template, waiting.leads_on()),
         Passkeys::None | Passkeys::Elsewhere(_) => page::show_leading(status, &template, waiting.leads_on()),
     })
 }

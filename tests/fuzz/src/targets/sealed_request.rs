@@ -35,7 +35,8 @@ fn sealed(kind: Kind, payload: &[u8]) -> String {
 pub fn target(data: &[u8]) {
     if let Some(request) = AuthorizationRequest::from_bytes(data) {
         let back = AuthorizationRequest::from_bytes(&request.to_bytes());
-        assert_eq!(back.as_ref(), Some(&request));
+        // Of a pushed request only a part travels.
+        assert_eq!(back.map(|back| back.to_bytes()), Some(request.to_bytes()));
     }
     let Some(text) = crate::text(data) else { return };
     let _ = (TokenHash::of_presented(text), refresh::is_refresh_token(text));

@@ -1,0 +1,37 @@
+//! A client's key, and what it signs with it.
+
+use aws_lc_rs::rand::SystemRandom;
+use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair as _};
+use base64::Engine as _;
+use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use serde_json::{Value, json};
+
+pub(crate) struct Key {
+    pair: EcdsaKeyPair,
+    pub(crate) jwk: Value,
+}
+
+impl Key {
+    pub(crate) fn new() -> Self {
+        let pair = EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING).unwrap();
+        let (x, y) = pair.public_key().as_ref()[1..].split_at(32);
+        let text = |bytes| BASE64_URL_SAFE_NO_PAD.encode(bytes);
+        let jwk = json!({"crv": "P-256", "kty": "EC", "x": text(x), "y": text(y)});
+        Self { pair, jwk }
+    }
+
+    /// A JWT, whatever its header says.
+    pub(crate) fn sign(&self, header: &Value, claims: &Value) -> String {
+        let signed = [header, claims].map(|part| BASE64_URL_SAFE_NO_PAD.encode(part.to_string())).join(".");
+        let signature = self.pair.sign(&SystemRandom::new(), signed.as_bytes()).unwrap();
+        format!("{signed}.{}", BASE64_URL_SAFE_NO_PAD.encode(signature))
+    }
+}
+
+/// An object with other members; `null` takes one away.
+pub(crate) fn with(mut object: Value, others: &Value) -> Value {
+    let members = object.as_object_mut().unwrap();
+    members.extend(others.as_object().unwrap().clone());
+    members.retain(|_, value| !value.is_null());
+    object
+}
