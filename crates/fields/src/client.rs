@@ -123,6 +123,16 @@ macro_rules! client_fields {
             #[stored(bool, tag = "80", since = 3, limits = any)]
             require_signed_request_object: bool,
 
+            /// Whether it gets only tokens that are bound to a key of its choice (RFC 9449).
+            #[shown(label = "tokens bound to a key", option = "dpop-bound", value = Switch)]
+            #[stored(bool, tag = "81", since = 3, limits = any)]
+            dpop_bound_access_tokens: bool,
+
+            /// Whether its tokens are bound to the certificate of its connection (RFC 8705).
+            #[shown(label = "tokens bound to a certificate", option = "certificate-bound", value = Switch)]
+            #[stored(bool, tag = "82", since = 3, limits = any)]
+            tls_client_certificate_bound_access_tokens: bool,
+
             /// Whether it may introspect tokens.
             #[shown(label = "may introspect", option = "allow-introspection", value = Switch)]
             #[stored(bool, tag = "20", since = 1, limits = any)]

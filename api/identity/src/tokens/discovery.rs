@@ -120,7 +120,9 @@ fn fixed(realm: &Realm, level: Level, known: &[KnownScope]) -> Value {
         members.insert("pushed_authorization_request_endpoint".to_owned(), url(PUSH_PATH).into());
         members.insert("request_parameter_supported".to_owned(), true.into());
         members.insert("response_modes_supported".to_owned(), json!(["query", "form_post"]));
-        members.insert("request_object_signing_alg_values_supported".to_owned(), of_keys);
+        members.insert("request_object_signing_alg_values_supported".to_owned(), of_keys.clone());
+        members.insert("dpop_signing_alg_values_supported".to_owned(), of_keys);
+        members.insert("tls_client_certificate_bound_access_tokens".to_owned(), takes_certificates.into());
     }
     if let (true, Some(members)) = (takes_certificates, document.as_object_mut()) {
         let url = |path| endpoint(&format!("https://{}", realm.certificate_host), path);
@@ -133,6 +135,7 @@ fn fixed(realm: &Realm, level: Level, known: &[KnownScope]) -> Value {
             aliases.insert("device_authorization_endpoint".to_owned(), url(DEVICE_AUTHORIZATION_PATH).into());
         }
         if let (true, Some(aliases)) = (level >= Level::PEOPLE, aliases.as_object_mut()) {
+            aliases.insert("userinfo_endpoint".to_owned(), url(USERINFO_PATH).into());
             aliases.insert("pushed_authorization_request_endpoint".to_owned(), url(PUSH_PATH).into());
         }
         // RFC 8705 §5.

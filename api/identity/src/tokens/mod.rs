@@ -2,6 +2,7 @@
 
 pub mod audience;
 pub mod authorize;
+pub mod binding;
 pub mod code;
 pub mod consent;
 pub mod device;

@@ -9,6 +9,7 @@ use super::kinds::AuthMethod;
 use super::record::{Client, Clients};
 use super::secret::{MAX_SECRET, SecretKey};
 use super::used_assertion::{self, UsedAssertions};
+use crate::binding::{Confirmation, Possession};
 use crate::ids::{ClientId, RealmId};
 use crate::realm::Realms;
 use crate::restore;
@@ -88,9 +89,27 @@ pub enum ClientAuthError {
 pub struct AuthenticatedClient {
     stored: Stored<Clients>,
     method: AuthMethod,
+    possession: Possession,
 }
 
 impl AuthenticatedClient {
+    /// The same client in a request that has proved this as well.
+    #[must_use]
+    pub fn holding(self, possession: Possession) -> Self {
+        Self { possession, ..self }
+    }
+
+    pub(crate) const fn possession(&self) -> &Possession {
+        &self.possession
+    }
+
+    /// The thumbprint of what a refresh token is bound to that it gets now; empty: nothing. Other clients than public ones prove who
+    /// they are with each refresh, and may change their keys.
+    pub(crate) fn refresh_binding(&self) -> String {
+        let bound = self.possession.binds(self.record()).ok().flatten().filter(|_| self.method == AuthMethod::None);
+        bound.map(Confirmation::into_thumbprint).unwrap_or_default()
+    }
+
     /// Its realm.
     #[must_use]
     pub const fn realm(&self) -> &RealmId {
@@ -128,7 +147,7 @@ impl AuthenticatedClient {
     pub fn again(&self, read: &impl Read) -> Result<Result<Self, ClientAuthError>, Abort> {
         let found = super::get(read, self.realm(), self.id())?;
         Ok(match found.filter(|found| found.row.created_ms == self.stored.row.created_ms) {
-            Some(stored) => active(stored, self.method),
+            Some(stored) => active(stored, self.method).map(|again| again.holding(self.possession.clone())),
             None => Err(ClientAuthError::UnknownClient),
         })
     }
@@ -226,14 +245,18 @@ pub fn authenticate_once(
     if restore::began(tx)?.is_some_and(|began| assertion.made() < began) {
         return Ok(Err(AssertionFault::BeforeRestore.into()));
     }
-    if !used_assertion::note(tx, &realm.key, &stored.key.1, assertion)? {
+    if !used_assertion::note(tx, &realm.key, stored.key.1.as_str(), assertion.jti(), assertion.ends())? {
         return Ok(Err(AssertionFault::Used.into()));
     }
     Ok(active(stored, method))
 }
 
 fn active(stored: Stored<Clients>, method: AuthMethod) -> Result<AuthenticatedClient, ClientAuthError> {
-    if stored.row.active { Ok(AuthenticatedClient { stored, method }) } else { Err(ClientAuthError::Suspended) }
+    if stored.row.active {
+        Ok(AuthenticatedClient { stored, method, possession: Possession::default() })
+    } else {
+        Err(ClientAuthError::Suspended)
+    }
 }
 
 /// Whether its secret has not expired.

@@ -28,7 +28,7 @@ struct Header {
     #[serde(default)]
     typ: Option<String>,
     #[serde(default)]
-    jwk: Option<Map<String, Value>>,
+    jwk: Option<Box<Map<String, Value>>>,
     /// Asks to read the token in another way than it was signed.
     #[serde(default)]
     crit: Option<IgnoredAny>,
@@ -42,7 +42,7 @@ pub(crate) struct Jws {
     signature: Vec<u8>,
     alg: AssertionAlg,
     kid: Option<String>,
-    jwk: Option<Map<String, Value>>,
+    jwk: Option<Box<Map<String, Value>>>,
 }
 
 impl Jws {

@@ -76,6 +76,10 @@ pub struct ClientObject {
     #[serde(skip_serializing_if = "String::is_empty")]
     pub backchannel_logout_uri: String,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub tls_client_certificate_bound_access_tokens: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub dpop_bound_access_tokens: bool,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub require_signed_request_object: bool,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub require_pushed_authorization_requests: bool,
@@ -164,6 +168,8 @@ pub fn object(id: &ClientId, row: &Client) -> Result<ClientObject, Abort> {
         approved_for_everybody: row.approved_for_everybody,
         require_second_factor: row.require_second_factor,
         backchannel_logout_uri: row.backchannel_logout_uri.clone(),
+        tls_client_certificate_bound_access_tokens: row.tls_client_certificate_bound_access_tokens,
+        dpop_bound_access_tokens: row.dpop_bound_access_tokens,
         require_signed_request_object: row.require_signed_request_object,
         require_pushed_authorization_requests: row.require_pushed_authorization_requests,
         requests_per_minute: non_zero(row.requests_per_minute),

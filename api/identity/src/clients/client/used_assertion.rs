@@ -1,10 +1,9 @@
-//! Assertions that were used. Each counts once, at whichever replica.
+//! Assertions and proofs of possession that were used. Each counts once, at whichever replica.
 
 use aws_lc_rs::digest::{Context, SHA256};
 use raft_store_core::{Abort, Level, Table, TableId, Timestamp, Tx};
 
-use super::assertion::Assertion;
-use crate::ids::{ClientId, RealmId};
+use crate::ids::RealmId;
 use crate::tables;
 
 /// The record of a used assertion, kept until the assertion expires.
@@ -15,7 +14,7 @@ pub(crate) struct UsedAssertion {
     pub(crate) expires_ms: u64,
 }
 
-/// Used assertions by realm, and the SHA-256 of client and `jti`.
+/// Used assertions by realm, and the SHA-256 of signer and `jti`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct UsedAssertions;
 
@@ -32,14 +31,14 @@ impl Table for UsedAssertions {
     }
 }
 
-/// Notes that a client's assertion was used; `false`: it was before.
-pub(super) fn note(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId, assertion: &Assertion) -> Result<bool, Abort> {
+/// Notes that what a client or a key has signed under this id was used; `false`: it was before.
+pub(crate) fn note(tx: &mut Tx<'_>, realm: &RealmId, signer: &str, jti: &str, ends: Timestamp) -> Result<bool, Abort> {
     let mut name = Context::new(&SHA256);
-    name.update(client.as_str().as_bytes());
-    // No client's id has this byte.
+    name.update(signer.as_bytes());
+    // No signer's name has this byte.
     name.update(&[0]);
-    name.update(assertion.jti().as_bytes());
+    name.update(jti.as_bytes());
     let name = name.finish().as_ref().try_into().map_err(|_| Abort::corrupt("digest"))?;
-    let row = UsedAssertion { expires_ms: assertion.ends().0 };
+    let row = UsedAssertion { expires_ms: ends.0 };
     Ok(tx.insert::<UsedAssertions>((realm.clone(), name), row)?.is_ok())
 }

@@ -180,7 +180,7 @@ shown! {
         - inherited_sid user born_revision
     }
     Evidence { method = methods(&[*method]), at_ms, }
-    RefreshFamily { grant, rotated_ms, created_ms, expires_ms, - current previous seed }
+    RefreshFamily { grant, rotated_ms, created_ms, expires_ms, - current previous seed bound_to }
     Grant {
         client_id, scope, audience, auth_time_ms, amr = methods(amr), actors,
         - user born_revision audience_open service sid

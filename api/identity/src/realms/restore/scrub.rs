@@ -301,6 +301,8 @@ fn client(old: Client, number: u64) -> Client {
         require_second_factor: old.require_second_factor,
         require_pushed_authorization_requests: old.require_pushed_authorization_requests,
         require_signed_request_object: old.require_signed_request_object,
+        dpop_bound_access_tokens: old.dpop_bound_access_tokens,
+        tls_client_certificate_bound_access_tokens: old.tls_client_certificate_bound_access_tokens,
         requests_per_minute: old.requests_per_minute,
         id_token_signed_response_alg: old.id_token_signed_response_alg,
         userinfo_signed_response_alg: old.userinfo_signed_response_alg,

@@ -89,11 +89,12 @@ fn c8_signing_out_everywhere_gives_one_message_a_session_also_for_those_that_end
 #[test]
 fn c9_a_revocation_leaves_the_session_and_its_clients_to_the_logout() {
     let flow = flow();
-    let (sid, token) = (sid(&flow), flow.refresh_token("other"));
+    let (sid, code) = (sid(&flow), flow.code(&WEB.replace("=web", "=other")));
+    let token = flow.redeem_with("other", &code, |_| {}).unwrap().refresh.unwrap().reveal().to_owned();
+    let client = flow.client("other");
     flow.world
         .decided(|tx| {
             let realm = crate::realm::get(tx, &vo())?.unwrap();
-            let client = flow.client("other");
             Ok(crate::token::revoke(tx, &realm, &flow.world.keys, &client, &token, &root())?.map(Ok::<_, ()>))
         })
         .unwrap();
@@ -118,7 +119,7 @@ fn a_new_password_a_suspension_and_a_deletion_are_told() {
     let ends: [fn(&Flow); 3] = [
         |flow| flow.world.decided(|tx| password::set(tx, &vo(), ANNA, &right_hash(), &root())).unwrap(),
         |flow| session::testing::set_active(&flow.world, ANNA, false),
-        |flow| drop(flow.world.decided(|tx| user::delete(tx, &vo(), ANNA, &root())).unwrap()),
+        |flow| flow.world.decided(|tx| user::delete(tx, &vo(), ANNA, &root())).unwrap(),
     ];
     for end in ends {
         let flow = flow();

@@ -15,7 +15,7 @@ use crate::consent::{self, Remember};
 use crate::opaque::OpaqueToken;
 use crate::realm::Realms;
 use crate::scope::ScopeList;
-use crate::{Decided, backchannel, refuse};
+use crate::{Decided, backchannel, binding, refuse};
 
 /// What the user approved on the consent page.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -101,6 +101,7 @@ pub fn approve(
         expires_ms: now.plus_ms(CODE_LIFE_MS).0,
         used_ms: 0,
         reused_ms: 0,
+        dpop_key: request.dpop_key().filter(|_| tx.level() >= binding::SINCE).unwrap_or_default().to_owned(),
     };
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<Codes>((realm.key.clone(), code.hash()), row)?;

@@ -139,7 +139,7 @@ impl From<IssueRefused> for AuthorizeError {
             IssueRefused::Stopped(Stopped { by: Obstacle::RulesUnsigned, .. }) => Self::RulesUnsigned,
             IssueRefused::UserGone | IssueRefused::Stopped(_) => Self::Denied,
             IssueRefused::SecondFactor => Self::SecondFactor,
-            IssueRefused::TooLarge => Self::Refused(text),
+            IssueRefused::TooLarge | IssueRefused::Unbound(_) => Self::Refused(text),
         }
     }
 }

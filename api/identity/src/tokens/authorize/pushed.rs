@@ -10,6 +10,7 @@ use raft_store_core::{Abort, Level, Read, Stored, Table, TableId, Timestamp, Tx,
 use super::MAX_WAIT;
 use super::error::{PageFault, RequestFault};
 use super::evaluate::check_client;
+use super::parameters::bad;
 use super::request::AuthorizationRequest;
 use super::target::Target;
 use crate::client::AuthenticatedClient;
@@ -89,7 +90,11 @@ pub fn push(
         return refuse(PageFault::ClientUnknown.into());
     }
     let token = OpaqueToken::from_random(random);
-    let request = request.pushed_as(&token.hash());
+    let proved = client.possession().key();
+    let request = request.pushed_as(&token.hash(), proved);
+    if proved.is_some() && proved != request.dpop_key() {
+        return refuse(request.fault(client.id().clone(), bad("dpop_jkt", "not the key of the proof")));
+    }
     let target = match Target::find(&realm.row, client.stored(), &request.address()) {
         Ok(target) => target,
         Err(fault) => return refuse(fault.into()),

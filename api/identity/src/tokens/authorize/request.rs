@@ -27,6 +27,8 @@ const MAX_OPAQUE: usize = 2 * 1024;
 const MAX_TOLD_STATE: usize = 8 * 1024;
 /// Bytes of a redirect URI: the longest that can be registered.
 const MAX_REDIRECT_URI: usize = 2048;
+/// Bytes of the thumbprint of a key.
+const THUMBPRINT: usize = 43;
 /// Parameters that may stand more than once (RFC 8707 §2, RFC 8693 §2.1).
 const REPEATABLE: [&str; 2] = ["resource", "audience"];
 /// From which level on a claim can be told without the rest of its scope: older nodes would tell nothing.
@@ -41,6 +43,7 @@ pub struct AuthorizationRequest(Fields);
 /// A request as it travels.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 #[prost(skip_debug)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a parameter of its own")]
 pub(super) struct Fields {
     #[prost(string, tag = "1")]
     client_id: String,
@@ -94,6 +97,9 @@ pub(super) struct Fields {
     /// Whether the browser that brings a pushed request is the one that opened it. It is found out each time, and never written.
     #[prost(bool, tag = "26")]
     in_its_browser: bool,
+    /// The thumbprint of the key that is to redeem the code.
+    #[prost(string, optional, tag = "27")]
+    dpop_key: Option<String>,
 }
 
 impl std::fmt::Debug for AuthorizationRequest {
@@ -160,8 +166,8 @@ impl Fields {
         let client_id = ClientId::parse(client_id).map_err(|_| PageFault::ClientUnknown)?;
         // An empty one is no missing one: whoever sends it means something.
         let redirect_uri = match parameters.all("redirect_uri").first().copied() {
-            Some("") => return Err(PageFault::RedirectMissing.into()),
-            Some(uri) if uri.len() > MAX_REDIRECT_URI => return Err(PageFault::RedirectUnknown.into()),
+            Some("") => return Err(PageFault::RedirectMissing),
+            Some(uri) if uri.len() > MAX_REDIRECT_URI => return Err(PageFault::RedirectUnknown),
             uri => uri.map(str::to_owned),
         };
         // If it is repeated, and differs, nobody knows which one counts.
@@ -197,6 +203,7 @@ impl Fields {
         if parameters.get("state").is_some_and(|state| state.len() > MAX_OPAQUE) {
             return Err(bad("state", "too long"));
         }
+        self.dpop_key = bounded(parameters, "dpop_jkt", THUMBPRINT)?;
         self.fill_common(parameters)
     }
 
@@ -277,7 +284,7 @@ impl AuthorizationRequest {
             return self.whole();
         }
         let Fields { pushed, client_id, redirect_uri, login_hint, ui_locales, .. } = self.0.clone();
-        Fields { pushed, client_id, redirect_uri, login_hint, ui_locales, ..Fields::default() }.encode_to_vec()
+        Fields { client_id, redirect_uri, login_hint, ui_locales, pushed, ..Fields::default() }.encode_to_vec()
     }
 
     pub(super) fn whole(&self) -> Vec<u8> {
@@ -301,9 +308,14 @@ impl AuthorizationRequest {
         TokenHash::from_stored(&self.0.pushed)
     }
 
-    pub(super) fn pushed_as(mut self, hash: &TokenHash) -> Self {
+    pub(super) fn pushed_as(mut self, hash: &TokenHash, dpop_key: Option<&str>) -> Self {
         self.0.pushed = hash.as_bytes().to_vec();
+        self.0.dpop_key = self.0.dpop_key.or_else(|| dpop_key.map(str::to_owned));
         self
+    }
+
+    pub(super) fn dpop_key(&self) -> Option<&str> {
+        self.0.dpop_key.as_deref()
     }
 
     pub(super) const fn is_in_its_browser(&self) -> bool {

@@ -50,6 +50,9 @@ pub struct AuthorizationCode {
     /// Whether the request named `redirect_uri`: then the client must name it again.
     #[prost(bool, tag = "11")]
     pub redirect_uri_sent: bool,
+    /// The thumbprint of the key that the client has to prove (RFC 9449 §10); empty: none.
+    #[prost(string, tag = "12")]
+    pub dpop_key: String,
 }
 
 impl AuthorizationCode {

@@ -55,6 +55,9 @@ pub enum RedeemError {
     /// The verifier is missing or wrong, or the authorization request had no challenge.
     #[error("code_verifier does not fit the request")]
     Verifier,
+    /// The request named a key, which the client has not proved.
+    #[error("code without the proof of its key")]
+    Unproven,
     /// The code was used before: its grant and all tokens from it have ended.
     #[error("code used again")]
     Reused,
@@ -115,11 +118,8 @@ pub fn redeem(
         Ok(first) => first,
         Err(refused) => return refuse(refused.into()),
     };
-    let refresh = if lasting {
-        Some(refresh::begin(tx, realm, client.record(), id, held.clone(), presented.secret)?)
-    } else {
-        None
-    };
+    let refresh =
+        if lasting { Some(refresh::begin(tx, realm, client, id, held.clone(), presented.secret)?) } else { None };
     let now = tx.now();
     let used = AuthorizationCode { used_ms: now.0, expires_ms: now.plus_ms(USED_CODE_KEPT_MS).0, ..code.row.clone() };
     // Cannot fail with `Taken`: the table has no unique index.
@@ -140,6 +140,9 @@ fn proven(
     let same = presented.redirect_uri.map_or(!code.redirect_uri_sent, |sent| sent == code.redirect_uri);
     if !same {
         return Err(RedeemError::RedirectUri);
+    }
+    if !code.dpop_key.is_empty() && client.possession().key() != Some(&code.dpop_key) {
+        return Err(RedeemError::Unproven);
     }
     let fits = match (presented.verifier, code.code_challenge.as_str()) {
         (None, "") => true,

@@ -180,7 +180,7 @@ fn give(
             None => return refuse(PollError::Redeemed),
         }
     } else {
-        Some(refresh::begin(tx, realm, client.record(), id, held.clone(), &presented.secret(presented.seed))?)
+        Some(refresh::begin(tx, realm, client, id, held.clone(), &presented.secret(presented.seed))?)
     };
     if !again {
         let now = tx.now();

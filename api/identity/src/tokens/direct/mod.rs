@@ -97,10 +97,7 @@ fn give(
         Ok(first) => first,
         Err(refused) => return Ok(Err(refused)),
     };
-    let refresh = if lasting {
-        Some(refresh::begin(tx, realm, client.record(), ask.grant, held.clone(), ask.secret)?)
-    } else {
-        None
-    };
+    let refresh =
+        if lasting { Some(refresh::begin(tx, realm, client, ask.grant, held.clone(), ask.secret)?) } else { None };
     Ok(Ok(Redeemed { permit, refresh, grant: held, grant_id: ask.grant, user, nonce: None, auth_time_asked: false }))
 }

@@ -23,6 +23,9 @@ pub enum ExchangeError {
     /// The actor token was issued to another client, which has not said that this one may use it.
     #[error("actor_token is not a token of this client")]
     ActorOfOther,
+    /// The token in this parameter is bound, and the request has not proved what to.
+    #[error("{0} is bound to a key or certificate that this request does not prove")]
+    Unproven(&'static str),
     /// Both tokens are about the same.
     #[error("actor_token and subject_token are about the same subject")]
     ActorIsSubject,

@@ -81,6 +81,9 @@ pub fn redeem(
         Ok(subject) => subject,
         Err(error) => return refuse(error),
     };
+    if !client.possession().proves(subject.token.confirmation.as_ref()) {
+        return refuse(ExchangeError::Unproven("subject_token"));
+    }
     let actors = match subject.actors(tx, realm, keys, client, presented.actor_token)? {
         Ok(actors) => actors,
         Err(error) => return refuse(error),
@@ -139,7 +142,7 @@ pub fn redeem(
         actors,
         sid: String::new(),
     };
-    let refresh = refresh::begin(tx, realm, client.record(), presented.grant, held, presented.secret)?;
+    let refresh = refresh::begin(tx, realm, client, presented.grant, held, presented.secret)?;
     Ok(TxDecision::Commit(answer(Some(refresh))))
 }
 

@@ -62,6 +62,9 @@ impl Subject {
             if let Err(inactive) = token::live(read, &realm.key, &actor)? {
                 return Ok(Err(ExchangeError::ActorInactive(inactive)));
             }
+            if !client.possession().proves(actor.confirmation.as_ref()) {
+                return Ok(Err(ExchangeError::Unproven("actor_token")));
+            }
             if about(&actor) == self.about() {
                 return Ok(Err(ExchangeError::ActorIsSubject));
             }

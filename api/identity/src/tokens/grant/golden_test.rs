@@ -2,6 +2,7 @@
 
 use prost::Message;
 
+use crate::authorize::PushedRequest;
 use crate::code::AuthorizationCode;
 use crate::consent::{Approval, Consent, Exchange};
 use crate::device::DeviceCode;
@@ -38,6 +39,7 @@ fn bytes_of_each_record() {
         used_ms: 5,
         reused_ms: 6,
         redirect_uri_sent: true,
+        dpop_key: String::new(),
     };
     let family = RefreshFamily {
         grant: Some(grant),
@@ -47,6 +49,7 @@ fn bytes_of_each_record() {
         rotated_ms: 7,
         created_ms: 8,
         expires_ms: 9,
+        bound_to: String::new(),
     };
     let approval = Approval {
         redirect_uri: "https://rp.example/cb".into(),
@@ -76,6 +79,10 @@ fn bytes_of_each_record() {
         ("consent", Consent { approvals: vec![approval], exchange: None }.encode_to_vec()),
         ("device code", device.encode_to_vec()),
         ("exchange", Consent { approvals: Vec::new(), exchange: Some(exchange) }.encode_to_vec()),
+        ("grant of a session", Grant { sid: "sid".into(), ..Grant::default() }.encode_to_vec()),
+        ("bound code", AuthorizationCode { dpop_key: "key".into(), ..AuthorizationCode::default() }.encode_to_vec()),
+        ("bound family", RefreshFamily { bound_to: "key".into(), ..RefreshFamily::default() }.encode_to_vec()),
+        ("pushed request", PushedRequest { request: vec![1], browser: vec![2], expires_ms: 3 }.encode_to_vec()),
     ];
     let lines = records.iter().fold(String::new(), |text, (name, bytes)| text + &format!("{name}: {}\n", hex(bytes)));
     compare("records-grants.txt", &lines);

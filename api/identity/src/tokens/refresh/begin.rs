@@ -5,7 +5,7 @@ use raft_store_core::{Abort, Read, Stored, Tx};
 use super::record::{FamiliesOfUser, RefreshFamilies, RefreshFamily};
 use super::token::{RefreshToken, SECRET_LEN, Secret, TagKey};
 use super::{MAX_FAMILIES, MAX_FAMILIES_PER_CLIENT};
-use crate::client::Client;
+use crate::client::AuthenticatedClient;
 use crate::consent;
 use crate::grant::Grant;
 use crate::realm::Realms;
@@ -18,14 +18,14 @@ const FEWEST_OVER: usize = if MAX_FAMILIES < MAX_FAMILIES_PER_CLIENT { MAX_FAMIL
 pub(crate) fn begin(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
-    client: &Client,
+    client: &AuthenticatedClient,
     id: GrantId,
     grant: Grant,
     random: &[u8; SECRET_LEN],
 ) -> Result<RefreshToken, Abort> {
     let secret = Secret::from_random(random);
     let token = TagKey::load(tx, &realm.key)?.token(id, &secret);
-    let seconds = match client.refresh_token_validity_seconds {
+    let seconds = match client.record().refresh_token_validity_seconds {
         0 => realm.row.refresh_token_seconds,
         seconds => seconds,
     };
@@ -33,7 +33,7 @@ pub(crate) fn begin(
     if !grant.is_exchanged() {
         make_room(tx, realm, &grant)?;
     } else if let About::Person(_) = grant.about()? {
-        consent::note_exchange(tx, &realm.key, client, &grant, expires_ms, &realm.row.path_scopes)?;
+        consent::note_exchange(tx, &realm.key, client.record(), &grant, expires_ms, &realm.row.path_scopes)?;
     }
     let row = RefreshFamily {
         grant: Some(grant),
@@ -43,6 +43,7 @@ pub(crate) fn begin(
         rotated_ms: tx.now().0,
         created_ms: tx.now().0,
         expires_ms,
+        bound_to: client.refresh_binding(),
     };
     // The table has no unique index, so there is nothing that could be taken.
     let _ = tx.put::<RefreshFamilies>((realm.key.clone(), id), row)?;

@@ -32,6 +32,9 @@ pub struct RefreshFamily {
     /// When it ends however it is used, cluster time in ms.
     #[prost(uint64, tag = "7")]
     pub expires_ms: u64,
+    /// The thumbprint of the key or certificate without which its tokens count for nothing; empty: there is none.
+    #[prost(string, tag = "8")]
+    pub bound_to: String,
 }
 
 impl std::fmt::Debug for RefreshFamily {

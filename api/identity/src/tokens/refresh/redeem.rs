@@ -48,6 +48,9 @@ pub enum RefreshError {
     /// The token belongs to another client. It is left as it is.
     #[error("refresh token of another client")]
     OtherClient,
+    /// The token is bound to a key or certificate that the request has not proved. It is left as it is.
+    #[error("refresh token without its proof")]
+    Unproven,
     /// The token had already been replaced, so its whole family was ended.
     #[error("refresh token used again")]
     Reused,
@@ -96,6 +99,10 @@ pub fn redeem(
     if held.client_id != client.id().as_str() {
         return refuse(RefreshError::OtherClient);
     }
+    let bound_to = &found.family.row.bound_to;
+    if !bound_to.is_empty() && !client.possession().has(bound_to) {
+        return refuse(RefreshError::Unproven);
+    }
     let behind = match grant::behind(tx, &realm.key, &held, Way::RefreshToken)? {
         Ok((_, behind)) => behind,
         Err(dead) => return refuse(GrantRefused::Dead(dead).into()),
@@ -122,13 +129,20 @@ pub fn redeem(
         let answer = Ok(answer(found.token(&found.secret)));
         return Ok(if clears { TxDecision::Commit(answer) } else { TxDecision::NoWrite(answer) });
     }
-    let next = rotate(tx, &found, presented.seed)?;
+    let next = rotate(tx, &found, client, presented.seed)?;
     Ok(TxDecision::Commit(Ok(answer(found.token(&next)))))
 }
 
-fn rotate(tx: &mut Tx<'_>, found: &Found, seed: &[u8; SECRET_LEN]) -> Result<Secret, Abort> {
+fn rotate(
+    tx: &mut Tx<'_>,
+    found: &Found,
+    client: &AuthenticatedClient,
+    seed: &[u8; SECRET_LEN],
+) -> Result<Secret, Abort> {
     let next = found.secret.successor(seed);
+    let was = &found.family.row.bound_to;
     let row = RefreshFamily {
+        bound_to: if was.is_empty() { client.refresh_binding() } else { was.clone() },
         current: next.hash(),
         previous: found.secret.hash(),
         seed: seed.to_vec(),

@@ -316,7 +316,7 @@ fn the_oldest_family_goes_for_one_too_many() {
     let seed = |n: u8| {
         let grant = GrantId([n; 16]);
         flow.world.commit(|tx| {
-            begin(tx, &realm, client.record(), grant, held.clone(), &[n; 32]).unwrap();
+            begin(tx, &realm, &client, grant, held.clone(), &[n; 32]).unwrap();
         });
     };
     for n in 0..u8::try_from(MAX_FAMILIES_PER_CLIENT).unwrap() - 1 {

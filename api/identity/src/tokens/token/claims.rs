@@ -10,6 +10,7 @@ use serde_json::{Map, Value};
 use super::act::ACT;
 use super::group_limit::GroupLimit;
 use super::jti::Jti;
+use crate::binding::Confirmation;
 use crate::client;
 use crate::ids::{ClientId, UserId};
 use crate::keys::{KeyCache, MAX_TOKEN_BYTES, TokenFault, kid_of};
@@ -113,6 +114,8 @@ pub struct VerifiedToken {
     pub user: Option<UserId>,
     /// Another client that it is about, whose token was exchanged for it; `None`: its own client, or a person.
     pub service: Option<ClientId>,
+    /// What it is bound to: whoever takes it asks for the proof.
+    pub confirmation: Option<Confirmation>,
 }
 
 impl VerifiedToken {
@@ -168,5 +171,7 @@ fn parsed(claims: AccessClaims, service: Option<ClientId>) -> Result<VerifiedTok
     } else {
         Some(UserId::parse(&claims.sub).map_err(|_| TokenFault::Malformed)?)
     };
-    Ok(VerifiedToken { claims, jti, client, user, service })
+    let confirmation = claims.rest.get("cnf").map(Confirmation::deserialize).transpose();
+    let confirmation = confirmation.map_err(|_| TokenFault::Malformed)?;
+    Ok(VerifiedToken { claims, jti, client, user, service, confirmation })
 }

@@ -8,6 +8,7 @@ use super::judge::{Asked, Case, OPENID, judge};
 use super::person::Person;
 use super::profile::Profile;
 use crate::audience::Audience;
+use crate::binding::{Confirmation, Unbound};
 use crate::client::{AuthMethod, AuthenticatedClient, Client, Clients, GrantType};
 use crate::ids::{ClientId, UserId};
 use crate::obstacle::Stopped;
@@ -116,6 +117,9 @@ pub enum IssueRefused {
     /// The client requires a second factor, and the person gave the grant without one.
     #[error("this client requires a second factor: sign in again with a browser")]
     SecondFactor,
+    /// The client gets only bound tokens.
+    #[error(transparent)]
+    Unbound(#[from] Unbound),
     /// The scopes.
     #[error(transparent)]
     Scope(#[from] ScopeRefused),
@@ -145,6 +149,8 @@ pub struct Permit {
     pub(super) rfc9068: bool,
     /// `sid` of the ID token; empty: it has none.
     pub(super) sid: String,
+    /// What the access token is bound to.
+    pub(super) confirmation: Option<Confirmation>,
     pub(super) now: Timestamp,
     pub(super) revision: Revision,
 }
@@ -280,7 +286,8 @@ pub fn decide(read: &impl Read, realm: &Stored<Realms>, ask: &Ask<'_>) -> Result
         audience: ask.audience,
         expires_in: ask.expires_in,
     };
-    decide_on(read, realm, &terms)
+    Ok(decide_on(read, realm, &terms)?
+        .and_then(|permit| Ok(Permit { confirmation: ask.client.possession().binds(ask.client.record())?, ..permit })))
 }
 
 /// What a decision rests on. The client need not have proved who it is.
@@ -352,6 +359,7 @@ pub(super) fn decide_on(
         require_auth_time: client.require_auth_time,
         rfc9068: client.rfc9068_access_tokens,
         sid: String::new(),
+        confirmation: None,
         now: read.now(),
         revision: read.revision(),
     }))

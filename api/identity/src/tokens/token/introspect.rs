@@ -9,6 +9,7 @@ use super::judge::{still_given, still_held};
 use super::live::{Inactive, Live, live};
 use super::person::{Person, ROLES, WLCG_GROUPS, is_personal};
 use super::profile::Profile;
+use crate::binding::Confirmation;
 use crate::client::AuthenticatedClient;
 use crate::grant::Behind;
 use crate::keys::{KeyCache, TokenFault};
@@ -177,7 +178,7 @@ fn fields(token: VerifiedToken, shown: &ScopeList, scopes: &ScopeList, person: O
         out.insert("scope".into(), shown.to_string().into());
     }
     out.insert("client_id".into(), claims.client_id.into());
-    out.insert("token_type".into(), "Bearer".into());
+    out.insert("token_type".into(), Confirmation::token_type(token.confirmation.as_ref()).into());
     out.insert("exp".into(), claims.exp.into());
     out.insert("iat".into(), claims.iat.into());
     if let Some(nbf) = claims.nbf {

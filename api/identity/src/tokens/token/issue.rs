@@ -10,6 +10,7 @@ use super::jti::Jti;
 use super::person::{ROLES, WLCG_GROUPS};
 use super::profile::{Profile, WLCG_ANY_AUDIENCE, WLCG_VERSION};
 use super::{act, groups};
+use crate::binding::Confirmation;
 use crate::keys::{MAX_TOKEN_BYTES, SignError, Signer, Typ};
 use crate::scope::ScopeList;
 
@@ -37,6 +38,8 @@ struct Claims<'a> {
     amr: Vec<&'static str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     act: Option<Value>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    cnf: Option<&'a Confirmation>,
     /// What it tells of a person.
     #[serde(flatten)]
     personal: Map<String, Value>,
@@ -61,6 +64,8 @@ pub struct PreparedToken {
     pub expires_in: u32,
     /// Its scopes: what the response says.
     pub scopes: ScopeList,
+    /// `Bearer` or `DPoP`: what the response says.
+    pub token_type: &'static str,
     claims: Vec<u8>,
     typ: Typ,
 }
@@ -106,7 +111,8 @@ pub fn issue(
     if signer.jwt_len(typ, claims.len()) > MAX_TOKEN_BYTES {
         return Err(IssueRefused::TooLarge);
     }
-    Ok(PreparedToken { jti, exp, expires_in: permit.lifetime, scopes: permit.scopes.clone(), claims, typ })
+    let token_type = Confirmation::token_type(permit.confirmation.as_ref());
+    Ok(PreparedToken { jti, exp, expires_in: permit.lifetime, scopes: permit.scopes.clone(), token_type, claims, typ })
 }
 
 /// When a token ends, and its claims as JSON.
@@ -139,6 +145,7 @@ pub(super) fn claims(permit: &Permit, jti: &Jti) -> Result<(u64, Vec<u8>), Issue
         acr: signed_in.and_then(SignedIn::acr),
         amr: signed_in.map(SignedIn::amr).unwrap_or_default(),
         act: permit.exchanged.as_ref().and_then(|exchanged| act::claim(&exchanged.actors)),
+        cnf: permit.confirmation.as_ref(),
         personal: personal(permit),
     };
     // Claims hold strings and numbers alone, so writing them cannot fail; a failure would be refused all the same.

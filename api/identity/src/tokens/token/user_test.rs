@@ -415,7 +415,7 @@ fn a_refresh_token_is_introspected_and_revoked_with_its_grant() {
         ..grant::Grant::default()
     };
     let refresh = scene.store.run(|tx| {
-        let refresh = refresh::begin(tx, &realm, app.record(), GrantId([9; 16]), held.clone(), &[5; 32])?;
+        let refresh = refresh::begin(tx, &realm, &app, GrantId([9; 16]), held.clone(), &[5; 32])?;
         Ok(TxDecision::Commit(refresh))
     });
     let refresh = refresh.unwrap().reveal().to_owned();

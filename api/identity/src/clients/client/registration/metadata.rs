@@ -49,6 +49,8 @@ pub struct Metadata {
     pub backchannel_logout_uri: Option<String>,
     pub require_pushed_authorization_requests: Option<bool>,
     pub require_signed_request_object: Option<bool>,
+    pub dpop_bound_access_tokens: Option<bool>,
+    pub tls_client_certificate_bound_access_tokens: Option<bool>,
     pub software_statement: Option<String>,
 }
 
@@ -123,6 +125,8 @@ impl Metadata {
             backchannel_logout_uri: Some(self.backchannel_logout_uri(level).to_owned()),
             require_pushed_authorization_requests: switch(self.require_pushed_authorization_requests),
             require_signed_request_object: switch(self.require_signed_request_object),
+            dpop_bound_access_tokens: switch(self.dpop_bound_access_tokens),
+            tls_client_certificate_bound_access_tokens: switch(self.tls_client_certificate_bound_access_tokens),
             ..ClientPatch::default()
         };
         Ok(Ok((patch, refused)))
