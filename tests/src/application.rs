@@ -117,6 +117,18 @@ impl Application {
         format!("/authorize?{}", encoded(&all))
     }
 
+    /// Pushes the same request as a public client; returns the address for the browser.
+    ///
+    /// # Errors
+    /// When it is not taken.
+    pub async fn push(&self, at: &Endpoint, scope: &str, further: &[(&str, &str)]) -> Result<String> {
+        let url = reqwest::Url::parse(&format!("http://x{}", self.authorize(scope, further)))?;
+        let form: Vec<_> = url.query_pairs().collect();
+        let answer = at.send(at.request(http::Method::POST, "/par").form(&form)).await?.expect(201)?.json()?;
+        let uri = answer.get("request_uri").and_then(Value::as_str).context("no request_uri")?;
+        Ok(format!("/authorize?{}", encoded(&[("client_id", &self.client.id), ("request_uri", uri)])))
+    }
+
     /// Signs a person in, with consent where it is asked; the address to which the browser is sent back.
     ///
     /// # Errors

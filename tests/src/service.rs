@@ -50,8 +50,25 @@ impl Service {
         let claims = json!({
             "iss": self.id, "sub": self.id, "aud": self.issuer, "jti": jti, "iat": now, "exp": now + LIFE,
         });
+        self.sign(&json!({"alg": "EdDSA"}), &claims)
+    }
+
+    /// A proof for the token endpoint that its sender holds the key (RFC 9449).
+    ///
+    /// # Errors
+    /// When the clock or the key fails.
+    pub fn proof(&self, jti: &str) -> Result<String> {
+        let now = SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs();
+        let jwk =
+            json!({"kty": "OKP", "crv": "Ed25519", "x": BASE64_URL_SAFE_NO_PAD.encode(self.key.public_key_raw())});
+        let htu = format!("{}/token", self.issuer.trim_end_matches('/'));
+        let claims = json!({"jti": jti, "htm": "POST", "htu": htu, "iat": now});
+        self.sign(&json!({"typ": "dpop+jwt", "alg": "EdDSA", "jwk": jwk}), &claims)
+    }
+
+    fn sign(&self, header: &Value, claims: &Value) -> Result<String> {
         let encode = |part: String| BASE64_URL_SAFE_NO_PAD.encode(part);
-        let signing = format!("{}.{}", encode(json!({"alg": "EdDSA"}).to_string()), encode(claims.to_string()));
+        let signing = format!("{}.{}", encode(header.to_string()), encode(claims.to_string()));
         let signature = BASE64_URL_SAFE_NO_PAD.encode(self.key.sign(signing.as_bytes())?);
         Ok(format!("{signing}.{signature}"))
     }

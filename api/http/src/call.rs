@@ -1,12 +1,14 @@
 //! The requirements that protocols share.
 
 use raft_store_core::{Done, Freshness, Stored};
+use woad_identity::binding::{DpopFault, DpopProof, Possession};
 use woad_identity::client::{self, GrantType};
 use woad_identity::realm::Realms;
 
 use crate::context::RequestContext;
 use crate::counted::ClientRate;
 use crate::credentials::Credentials;
+use crate::dpop;
 use crate::error::{Code, OAuthError, RequestRejected, Shape};
 use crate::form::Form;
 use crate::host::{self, NoRealm};
@@ -48,10 +50,24 @@ pub struct ClientCall {
     pub credentials: Credentials,
     /// The parameters.
     pub form: Form,
+    /// Its `DPoP` proof, if it has the header. It is used up with the credentials.
+    pub proof: Option<Box<Result<DpopProof, DpopFault>>>,
     pub(crate) rate: ClientRate,
 }
 
 impl ClientCall {
+    /// Whether an operation has to note that the credentials or the proof were used.
+    #[must_use]
+    pub fn works_once(&self) -> bool {
+        self.credentials.work_once() || self.proof.is_some()
+    }
+
+    /// What its connection proves.
+    #[must_use]
+    pub fn possession(&self) -> Possession {
+        Possession::of_connection(self.context.chain.own())
+    }
+
     async fn take(services: &Services, mut incoming: Incoming, wrong_media: OAuthError) -> Result<Self, Rejection> {
         let realm = host::realm(services, &incoming.context, &incoming.parts).await.map_err(no_realm)?;
         if incoming.parts.uri.query().is_some_and(|query| !query.is_empty()) {
@@ -76,7 +92,8 @@ impl ClientCall {
             // Until now it looked like a client that proves nothing.
             may_call(services, &incoming.context, &realm, &credentials, &form)?;
         }
-        Ok(Self { context: incoming.context, realm, credentials, form, rate: ClientRate::default() })
+        let proof = dpop::is_sent(&incoming.parts).then(|| Box::new(dpop::proof(&incoming.parts, &realm.row, None)));
+        Ok(Self { context: incoming.context, realm, credentials, form, proof, rate: ClientRate::default() })
     }
 }
 

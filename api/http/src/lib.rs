@@ -17,6 +17,7 @@ pub mod cookie;
 mod counted;
 pub mod credentials;
 pub mod device_flow;
+mod dpop;
 pub mod edge;
 pub mod error;
 pub mod form;

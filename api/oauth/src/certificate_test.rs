@@ -17,7 +17,7 @@ use crate::assertion_test::{GRANT, post, register};
 use crate::exchange_test;
 use crate::testing::{ANNA, HOST_NAME, OAuthError, World};
 
-fn data() -> PathBuf {
+pub(crate) fn data() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../pages/testdata")
 }
 
@@ -37,7 +37,7 @@ fn presenting(file: &str) -> World {
     world
 }
 
-fn chain(path: &Path) -> Vec<rustls::pki_types::CertificateDer<'static>> {
+pub(crate) fn chain(path: &Path) -> Vec<rustls::pki_types::CertificateDer<'static>> {
     use rustls::pki_types::pem::PemObject as _;
     rustls::pki_types::CertificateDer::pem_file_iter(path).unwrap().map(Result::unwrap).collect()
 }

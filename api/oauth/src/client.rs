@@ -2,6 +2,7 @@
 
 use raft_store_core::{Abort, Done, Read, StoreError, Stored, Tx, TxDecision};
 use woad_http::{ClientCall, Code, OAuthError, REFUSED_SIGN_IN, Services};
+use woad_identity::binding::{self, DpopFault};
 use woad_identity::client::{AuthenticatedClient, ClientAuthError, authenticate, authenticate_once};
 use woad_identity::realm::{self, Realms};
 use woad_identity::refusal::RefusalKind;
@@ -12,6 +13,9 @@ pub(crate) enum NoClient {
     /// It is not who it says, or may do nothing.
     #[error(transparent)]
     Auth(#[from] ClientAuthError),
+    /// It is who it says, but the proof of its key counts for nothing.
+    #[error(transparent)]
+    Proof(#[from] DpopFault),
     /// The realm is gone since the host was looked up.
     #[error("realm is gone")]
     RealmGone,
@@ -20,6 +24,9 @@ pub(crate) enum NoClient {
 impl NoClient {
     /// Counts it for the realm's audit chain.
     pub(crate) fn note(self, services: &Services, call: &ClientCall) {
+        if matches!(self, Self::Proof(_)) {
+            return;
+        }
         if self != Self::Auth(ClientAuthError::UnknownClient) {
             call.context.names_somebody();
         }
@@ -33,6 +40,9 @@ impl NoClient {
     /// What was sent as the id of no client is not logged: it may be a secret in the wrong field, and it is as long as
     /// its sender likes.
     pub(crate) fn into_error(self, client_id: &str) -> OAuthError {
+        if let Self::Proof(fault) = self {
+            return OAuthError::new(Code::InvalidDpopProof, fault.to_string());
+        }
         let known = Some(client_id).filter(|_| self != Self::Auth(ClientAuthError::UnknownClient));
         tracing::info!(
             "@type" = REFUSED_SIGN_IN,
@@ -46,7 +56,9 @@ impl NoClient {
                 OAuthError::new(Code::InvalidClient, format!("Client {client_id} is suspended"))
             }
             Self::Auth(ClientAuthError::Assertion(fault)) => OAuthError::new(Code::InvalidClient, fault.to_string()),
-            Self::Auth(_) | Self::RealmGone => OAuthError::new(Code::InvalidClient, "Bad client credentials"),
+            Self::Auth(_) | Self::Proof(_) | Self::RealmGone => {
+                OAuthError::new(Code::InvalidClient, "Bad client credentials")
+            }
         }
     }
 }
@@ -60,22 +72,32 @@ pub(crate) fn prove(read: &impl Read, call: &ClientCall) -> Result<Result<Proved
     Ok(match authenticate(read, &realm.key, &call.credentials.presented())? {
         Ok(client) => {
             call.is_of(&realm.row, client.record());
-            Ok((realm, client))
+            Ok((realm, client.holding(call.possession())))
         }
         Err(error) => Err(error.into()),
     })
 }
 
-/// The same in a transaction that notes that the credentials were used, where they work only once.
+/// The same in a transaction that notes that the credentials were used, where they work only once, and the proof of a key.
 fn prove_once(tx: &mut Tx<'_>, call: &ClientCall) -> Result<Result<Proved, NoClient>, Abort> {
     let Some(realm) = realm::get(tx, &call.realm.key)? else { return Ok(Err(NoClient::RealmGone)) };
-    Ok(match authenticate_once(tx, &realm, &call.credentials.presented())? {
-        Ok(client) => {
-            call.is_of(&realm.row, client.record());
-            Ok((realm, client))
-        }
-        Err(error) => Err(error.into()),
-    })
+    let client = match authenticate_once(tx, &realm, &call.credentials.presented())? {
+        Ok(client) => client,
+        Err(error) => return Ok(Err(error.into())),
+    };
+    call.is_of(&realm.row, client.record());
+    let possession = match call.proof.as_deref().filter(|_| tx.level() >= binding::SINCE) {
+        None => Ok(call.possession()),
+        Some(Ok(proof)) => proof.take(tx, &realm.key, call.possession())?,
+        Some(Err(fault)) => Err(*fault),
+    };
+    Ok(possession.map(|possession| (realm, client.holding(possession))).map_err(NoClient::from))
+}
+
+/// Whether what the call has presented is used up by this answer. A proof is only where it gave something: anybody can send one in the
+/// name of a public client.
+fn uses_up<T, E>(call: &ClientCall, answer: &Result<T, E>) -> bool {
+    call.credentials.work_once() || (call.works_once() && answer.is_ok())
 }
 
 /// Runs an operation of the call's client in one transaction. Credentials that work only once are used up in it; if the
@@ -94,7 +116,7 @@ pub(crate) async fn act<T: Send, E: From<NoClient> + Send>(
             Err(error) => return Ok(TxDecision::NoWrite(Err(error.into()))),
         };
         let decision = operation(tx, &proved)?;
-        unused = call.credentials.work_once() && matches!(decision, TxDecision::NoWrite(_));
+        unused = matches!(&decision, TxDecision::NoWrite(answer) if uses_up(call, answer));
         Ok(decision)
     });
     let done = done.await?;
@@ -121,7 +143,10 @@ pub(crate) async fn look_once<T: Send, E: From<NoClient> + Send>(
 ) -> Result<Done<Result<T, E>>, StoreError> {
     let look = |tx: &mut Tx<'_>| {
         Ok(match prove_once(tx, call)? {
-            Ok(proved) => TxDecision::Commit(operation(tx, &proved)?),
+            Ok(proved) => {
+                let answer = operation(tx, &proved)?;
+                if uses_up(call, &answer) { TxDecision::Commit(answer) } else { TxDecision::NoWrite(answer) }
+            }
             Err(error) => TxDecision::NoWrite(Err(error.into())),
         })
     };

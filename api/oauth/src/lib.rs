@@ -19,6 +19,8 @@ mod allocation_test;
 #[cfg(test)]
 mod assertion_test;
 #[cfg(test)]
+mod binding_test;
+#[cfg(test)]
 mod certificate_test;
 #[cfg(test)]
 mod clients_test;

@@ -11,7 +11,7 @@ use serde_json::Value;
 use woad_tests::{Node, eventually};
 
 use crate::field::Field;
-use crate::oracle::{linearizable, unavailable, unique};
+use crate::oracle::{linearizable, single_use, unavailable, unique};
 use crate::readback::{self, Owed};
 use crate::traffic::{Book, Parties, Traffic};
 use crate::verdict::{Must as _, Violation};
@@ -49,6 +49,8 @@ pub(crate) struct Figures {
     pub(crate) unknown: usize,
     /// Histories of contended keys that were checked.
     pub(crate) histories: usize,
+    /// The kind of each thing for one use that was presented several times, and taken.
+    pub(crate) taken: Vec<single_use::Kind>,
     /// The longest time without an acknowledged write.
     pub(crate) unavailable: Duration,
     /// From the last fault's end to a whole cluster.
@@ -188,12 +190,14 @@ impl Act {
         let mut book = book.open();
         self.found.append(&mut book.found);
         self.found.extend(book.lives.iter().enumerate().filter_map(|(name, life)| life.check(name)));
-        self.found.extend(book.presented.values().filter_map(super::oracle::single_use::Presented::check));
+        self.found.extend(book.presented.values().filter_map(single_use::Presented::check));
         self.found.extend(book.suspensions.iter().filter_map(super::oracle::suspension::Suspension::check));
         self.found.extend(unique::check(&book.names));
         self.found.extend(book.registers.iter().filter_map(|(name, accesses)| linearizable::check(name, accesses)));
         let contended = book.presented.values().filter(|presented| presented.contended()).count();
         self.figures.histories = book.registers.len() + contended + book.suspensions.len();
+        let taken = book.presented.values().filter(|presented| presented.contended() && presented.was_taken());
+        self.figures.taken = taken.map(|presented| presented.kind).collect();
         self.figures.operations = book.operations;
         self.figures.unknown = book.unknown;
         self.figures.acknowledged = book.acknowledged.len();

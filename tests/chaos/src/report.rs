@@ -1,5 +1,6 @@
 //! What the lab says: a line while it plays, a table at the end, the same as JSON beside it.
 
+use std::collections::BTreeMap;
 use std::io::Write as _;
 use std::path::PathBuf;
 use std::time::Duration;
@@ -124,6 +125,11 @@ pub(crate) fn finish(played: &[Played], took: Duration, part: Option<(usize, usi
         played.len(),
         took.as_secs_f64(),
     ));
+    let mut taken = BTreeMap::new();
+    for kind in played.iter().flat_map(|played| &played.figures.taken) {
+        *taken.entry(kind).or_insert(0_usize) += 1;
+    }
+    say(&format!("good for one use, presented several times and taken: {taken:?}"));
     if let Some(folder) = std::env::var_os("WOAD_ARTIFACTS") {
         let name =
             part.map_or_else(|| "chaos.json".to_owned(), |(part, parts)| format!("chaos-{part}-of-{parts}.json"));

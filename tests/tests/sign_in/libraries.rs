@@ -32,6 +32,21 @@ fn private_key(pkcs8: &[u8]) -> String {
     format!("-----BEGIN PRIVATE KEY-----\n{}\n-----END PRIVATE KEY-----\n", BASE64_STANDARD.encode(pkcs8))
 }
 
+/// An application of which everything is required that the FAPI 2.0 security profile asks for.
+async fn nothing_can_be_forged_or_copied(world: &World, script: Foreign) -> Result<()> {
+    let client = world.application_by("none", "vault", REDIRECT, GOODBYE).await?;
+    let required = json!({
+        "token_endpoint_auth_method": "private_key_jwt", "jwk": include_str!("../../fuzz/fixtures/es256.jwk"),
+        "require_pushed_authorization_requests": true, "require_signed_request_object": true,
+        "dpop_bound_access_tokens": true, "code_challenge_method": "S256", "allow_introspection": true,
+        "id_token_signed_response_alg": "ES256", "reuse_refresh_token": true,
+    });
+    world.change(&client, &required).await?;
+    let mut asked = world.asked(&client, REDIRECT, GOODBYE);
+    asked["key"] = private_key(include_bytes!("../../fuzz/fixtures/es256.p8")).into();
+    world.is_the_person(&script.converse(&asked, &world.gate, PATIENCE).await?["userinfo"])
+}
+
 async fn services_hold_keys(world: &World, script: Foreign) -> Result<()> {
     let mut asked = json!({
         "authority": world.authority(), "issuer": world.realm.issuer,
@@ -104,6 +119,7 @@ async fn openid_client_signs_a_person_in_refreshes_and_logs_out() -> Result<()> 
     for script in ["openid_client.mjs", "openid_client_5.mjs"] {
         a_person_signs_in_refreshes_and_leaves(&world, &client, Foreign::node(&modules, script)).await?;
     }
+    nothing_can_be_forged_or_copied(&world, Foreign::node(&modules, "high_security.mjs")).await?;
     // The example finds its package as in any folder of an application.
     symlink(&modules, world.folder.path().join("node_modules"))?;
     an_api_checks_tokens(&world, "js", "api.mjs", Foreign::node(&modules, "checked_tokens.mjs")).await?;

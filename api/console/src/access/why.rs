@@ -80,7 +80,8 @@ fn usual(client: &Client, about_person: bool) -> GrantType {
 /// Why there is no token; `None`: a scope is at fault, whose line says so.
 fn refusal(lang: Lang, refused: &IssueRefused, about_person: bool) -> Option<String> {
     let key = match refused {
-        IssueRefused::Scope(_) => return None,
+        // Only a request can lack its proof.
+        IssueRefused::Scope(_) | IssueRefused::Unbound(_) => return None,
         IssueRefused::Suspended => "rules-of-access-why-suspended-application",
         IssueRefused::Grant(_) if about_person => "rules-of-access-why-no-people",
         IssueRefused::Grant(_) | IssueRefused::PublicClient => "rules-of-access-why-not-itself",

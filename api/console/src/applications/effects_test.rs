@@ -32,8 +32,16 @@ use super::settings::Part;
 use super::tests::save;
 use crate::testing::{MIRA, World, vo};
 
-/// What only the token endpoint shows: the crate of that has tests of their own for these.
-const ELSEWHERE: [&str; 4] = ["lines-jwk", "jwks_uri", "requests_per_minute", "up_scoping_enabled"];
+/// What only the token endpoint or the outbox shows: their crates have tests of their own for these.
+const ELSEWHERE: [&str; 7] = [
+    "backchannel_logout_uri",
+    "dpop_bound_access_tokens",
+    "tls_client_certificate_bound_access_tokens",
+    "lines-jwk",
+    "jwks_uri",
+    "requests_per_minute",
+    "up_scoping_enabled",
+];
 
 /// An application, and Mira, who signed in ten minutes ago.
 struct Gets<'a> {

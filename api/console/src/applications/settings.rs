@@ -196,5 +196,7 @@ fn proof() -> Vec<Setting> {
         Field("jwks_uri"), Line("url"), "applications-keys-at", "applications-keys-at-hint", always;
         Field("require_pushed_authorization_requests"), Tick, "applications-pushes", "applications-pushes-hint", signs_in;
         Field("require_signed_request_object"), Tick, "applications-signs", "applications-signs-hint", signs_in;
+        Field("dpop_bound_access_tokens"), Tick, "applications-dpop", "applications-dpop-hint", always;
+        Field("tls_client_certificate_bound_access_tokens"), Tick, "applications-mtls", "applications-mtls-hint", always;
     }
 }

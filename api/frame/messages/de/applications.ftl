@@ -150,6 +150,10 @@ applications-pushes = Sie muss ihre Anfragen vorab senden
 applications-pushes-hint = Sie sendet jede Anfrage für eine Anmeldung selbst hierher, damit niemand sie im Browser ändern kann (PAR).
 applications-signs = Sie muss ihre Anfragen signieren
 applications-signs-hint = Anfragen für eine Anmeldung gelten nur, wenn sie mit einem ihrer Schlüssel signiert sind (JAR).
+applications-dpop = Ihre Tokens gelten nur mit ihrem Schlüssel
+applications-dpop-hint = Sie signiert für jede Anfrage einen Nachweis (DPoP). Dienste, die ihre Tokens annehmen, müssen das prüfen.
+applications-mtls = Ihre Tokens gelten nur mit ihrem Zertifikat
+applications-mtls-hint = Sie zeigt überall, wo sie ein Token verwendet, dasselbe Zertifikat. Dienste, die ihre Tokens annehmen, müssen das prüfen.
 applications-keys-at = Oder die Adresse, an der sie sie veröffentlicht
 applications-keys-at-hint = Sie beginnt mit https://.
 

@@ -150,6 +150,10 @@ applications-pushes = It has to push its requests
 applications-pushes-hint = It sends each request for a sign-in here itself, so that nobody can change it in the browser (PAR).
 applications-signs = It has to sign its requests
 applications-signs-hint = Requests for a sign-in count only if they are signed with one of its keys (JAR).
+applications-dpop = Its tokens count only with its key
+applications-dpop-hint = It signs a proof for each request (DPoP). Services that take its tokens have to check that.
+applications-mtls = Its tokens count only with its certificate
+applications-mtls-hint = It shows the same certificate wherever it uses a token. Services that take its tokens have to check that.
 applications-keys-at = Or the address where it publishes them
 applications-keys-at-hint = It begins with https://.
 

@@ -156,6 +156,10 @@ applications-pushes = Elle doit envoyer ses demandes à l’avance
 applications-pushes-hint = Elle envoie elle-même chaque demande de connexion, pour que personne ne puisse la modifier dans le navigateur (PAR).
 applications-signs = Elle doit signer ses demandes
 applications-signs-hint = Les demandes de connexion ne comptent que si elles sont signées avec l’une de ses clés (JAR).
+applications-dpop = Ses jetons ne valent qu’avec sa clé
+applications-dpop-hint = Elle signe une preuve pour chaque requête (DPoP). Les services qui acceptent ses jetons doivent le vérifier.
+applications-mtls = Ses jetons ne valent qu’avec son certificat
+applications-mtls-hint = Elle présente le même certificat partout où elle utilise un jeton. Les services qui acceptent ses jetons doivent le vérifier.
 applications-keys-at = Ou l’adresse où elle les publie
 applications-keys-at-hint = Elle commence par https://.
 

@@ -156,6 +156,10 @@ applications-pushes = Deve inviare le richieste in anticipo
 applications-pushes-hint = Invia qui da sé ogni richiesta di accesso, così nessuno può modificarla nel browser (PAR).
 applications-signs = Deve firmare le richieste
 applications-signs-hint = Le richieste di accesso valgono solo se firmate con una delle sue chiavi (JAR).
+applications-dpop = I suoi token valgono solo con la sua chiave
+applications-dpop-hint = Firma una prova per ogni richiesta (DPoP). I servizi che accettano i suoi token devono verificarla.
+applications-mtls = I suoi token valgono solo con il suo certificato
+applications-mtls-hint = Presenta lo stesso certificato ovunque usi un token. I servizi che accettano i suoi token devono verificarlo.
 applications-keys-at = Oppure l’indirizzo a cui le pubblica
 applications-keys-at-hint = Inizia con https://.
 

@@ -12,7 +12,7 @@ use woad_identity::token::{self, Inactive, VerifiedToken, WLCG_ANY_AUDIENCE};
 use woad_identity::user::Users;
 
 use super::error::BearerError;
-use super::presented;
+use super::{bound, presented};
 use crate::error::{IamError, OAuthError, Problem, ScimError, Shape, Unavailable};
 use crate::form::Form;
 use crate::host::{self, NoRealm};
@@ -154,19 +154,24 @@ impl BearerCall {
                 Some(realm) => Ok(Bearer::verify(services, view, &realm, text, whom)?.map(|bearer| (realm, bearer))),
                 None => Ok(Err(Refusal::RealmGone)),
             });
-        match verified.await {
-            Ok(done) => match done.answer {
-                Ok((realm, bearer)) => Ok(Self { realm, bearer, form: form.unwrap_or_default(), incoming }),
-                Err(reason) => {
-                    tracing::info!(%reason, "access token refused");
-                    if matches!(reason, Refusal::Inactive(_) | Refusal::Audience) {
-                        incoming.context.presented.is_genuine();
-                    }
-                    Err(refused(BearerError::Invalid))
+        let (realm, bearer) = match verified.await.map_err(|error| unavailable(error.into(), shape))?.answer {
+            Ok(verified) => verified,
+            Err(reason) => {
+                tracing::info!(%reason, "access token refused");
+                if matches!(reason, Refusal::Inactive(_) | Refusal::Audience) {
+                    incoming.context.presented.is_genuine();
                 }
-            },
-            Err(error) => Err(unavailable(error.into(), shape)),
+                return Err(refused(BearerError::Invalid));
+            }
+        };
+        let (head, token) = ((&incoming.context, &incoming.parts), (text, bearer.token.confirmation.as_ref()));
+        let proved = bound::check(services, head, &realm, token).await;
+        if let Err(reason) = proved.map_err(|error| unavailable(error.into(), shape))? {
+            tracing::info!(%reason, "access token refused");
+            incoming.context.presented.is_genuine();
+            return Err(refused(reason));
         }
+        Ok(Self { realm, bearer, form: form.unwrap_or_default(), incoming })
     }
 
     /// The person or client that acts: the token's user, or its client if it has no user.

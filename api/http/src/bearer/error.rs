@@ -6,6 +6,7 @@ use http::header::{CACHE_CONTROL, WWW_AUTHENTICATE};
 use http::{HeaderValue, StatusCode};
 use raft_store_core::Denied;
 use serde_json::json;
+use woad_identity::binding::DpopFault;
 
 use crate::error::{Problem, ScimError, Shape};
 
@@ -28,6 +29,17 @@ pub enum BearerError {
     /// The token is not one of ours, is no longer valid, or has another audience. The message never repeats the token.
     #[error("Invalid access token")]
     Invalid,
+    /// The token is presented as one that is bound to a key and is not, or the other way round, or with another key's proof.
+    #[error(
+        "A token that is bound to a key needs the scheme DPoP and a proof of that key, any other the scheme Bearer"
+    )]
+    Key,
+    /// The token is bound to another certificate than that of the connection.
+    #[error("The access token is bound to a certificate that this connection does not have")]
+    Certificate,
+    /// The proof that goes with the token counts for nothing.
+    #[error(transparent)]
+    Proof(#[from] DpopFault),
     /// The token is valid, but lacks the scope that is needed.
     #[error("Insufficient scope for this resource")]
     Scope {
@@ -58,7 +70,7 @@ impl BearerError {
     pub const fn status(&self) -> StatusCode {
         match self {
             Self::Several | Self::Malformed | Self::TooLong => StatusCode::BAD_REQUEST,
-            Self::Missing | Self::Invalid => StatusCode::UNAUTHORIZED,
+            Self::Missing | Self::Invalid | Self::Key | Self::Certificate | Self::Proof(_) => StatusCode::UNAUTHORIZED,
             Self::Scope { .. } | Self::Outranked | Self::NoUser => StatusCode::FORBIDDEN,
         }
     }
@@ -68,7 +80,8 @@ impl BearerError {
         match self {
             Self::Missing => "unauthorized",
             Self::Several | Self::Malformed | Self::TooLong => "invalid_request",
-            Self::Invalid => "invalid_token",
+            Self::Invalid | Self::Key | Self::Certificate => "invalid_token",
+            Self::Proof(_) => "invalid_dpop_proof",
             Self::Scope { .. } | Self::Outranked | Self::NoUser => "insufficient_scope",
         }
     }
@@ -83,7 +96,8 @@ impl BearerError {
             Self::Scope { needed } => format!(", scope=\"{needed}\""),
             _ => String::new(),
         };
-        format!("Bearer realm=\"woad\", error=\"{error}\", error_description=\"{self}\"{scope}")
+        let scheme = if matches!(self, Self::Key | Self::Proof(_)) { "DPoP" } else { "Bearer" };
+        format!("{scheme} realm=\"woad\", error=\"{error}\", error_description=\"{self}\"{scope}")
     }
 
     /// The answer in an endpoint's shape.

@@ -1,5 +1,6 @@
 //! Callers that present an access token (RFC 6750).
 
+mod bound;
 mod call;
 mod error;
 mod presented;

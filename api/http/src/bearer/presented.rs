@@ -10,7 +10,13 @@ use crate::limits::MAX_BEARER_BYTES;
 /// The field of a form that may hold a token (RFC 6750 §2.2).
 pub(super) const FIELD: &str = "access_token";
 
-/// The token of the `Authorization` header. Another scheme presents none.
+/// Whether the `Authorization` header presents its token as one that is bound to a key (RFC 9449 §7.1).
+pub(super) fn is_dpop(headers: &HeaderMap) -> bool {
+    let scheme = headers.get(AUTHORIZATION).and_then(|value| value.as_bytes().get(..5));
+    scheme.is_some_and(|scheme| scheme.eq_ignore_ascii_case(b"dpop "))
+}
+
+/// The token of the `Authorization` header. Another scheme than `Bearer` and `DPoP` presents none.
 ///
 /// # Errors
 /// When there are several such headers, or what stands in it can't be a token.
@@ -25,7 +31,7 @@ pub fn in_header(headers: &HeaderMap) -> Result<Option<&str>, BearerError> {
         Some(space) => value.split_at_checked(space).unwrap_or((value, &[])),
         None => (value, &[][..]),
     };
-    if !scheme.eq_ignore_ascii_case(b"bearer") {
+    if !scheme.eq_ignore_ascii_case(b"bearer") && !is_dpop(headers) {
         return Ok(None);
     }
     if token.len() > MAX_BEARER_BYTES {

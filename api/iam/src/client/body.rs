@@ -120,6 +120,10 @@ pub(super) struct ClientBody {
     #[serde(deserialize_with = "given")]
     backchannel_logout_uri: Option<String>,
     #[serde(deserialize_with = "given")]
+    tls_client_certificate_bound_access_tokens: Option<bool>,
+    #[serde(deserialize_with = "given")]
+    dpop_bound_access_tokens: Option<bool>,
+    #[serde(deserialize_with = "given")]
     require_signed_request_object: Option<bool>,
     #[serde(deserialize_with = "given")]
     require_pushed_authorization_requests: Option<bool>,
@@ -214,6 +218,8 @@ impl ClientBody {
             approved_for_everybody: self.approved_for_everybody,
             require_second_factor: self.require_second_factor,
             backchannel_logout_uri: self.backchannel_logout_uri,
+            tls_client_certificate_bound_access_tokens: self.tls_client_certificate_bound_access_tokens,
+            dpop_bound_access_tokens: self.dpop_bound_access_tokens,
             require_signed_request_object: self.require_signed_request_object,
             require_pushed_authorization_requests: self.require_pushed_authorization_requests,
             requests_per_minute: self.requests_per_minute,

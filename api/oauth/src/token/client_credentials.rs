@@ -54,7 +54,7 @@ fn evaluate(
     Ok(issue(&permit, &signer, random, None).map(|prepared| (prepared, signer, due)).map_err(TokenError::from))
 }
 
-/// A token costs one view and one signature. It writes nothing but once a day, unless the client's credentials work only once.
+/// A token costs one view and one signature. It writes nothing but once a day, unless the client's credentials work only once, or it proves a key.
 pub(super) async fn grant(
     services: &Services,
     call: &ClientCall,
@@ -62,7 +62,7 @@ pub(super) async fn grant(
 ) -> Result<Response, TokenError> {
     let scopes = call.form.get("scope").map(ScopeList::parse).transpose()?;
     let random = services.random()?;
-    let decided = if call.credentials.work_once() {
+    let decided = if call.works_once() {
         let evaluate = |tx: &Tx<'_>, proved: &Proved| evaluate(services, tx, proved, scopes.as_ref(), asked, random);
         Box::pin(look_once(services, call, evaluate)).await?
     } else {

@@ -198,7 +198,7 @@ pub(crate) fn of_decision(refused: &IssueRefused, client_id: &str) -> OAuthError
         IssueRefused::UserGone | IssueRefused::Stopped(_) | IssueRefused::SecondFactor => {
             OAuthError::new(Code::InvalidGrant, text)
         }
-        IssueRefused::TooLarge => OAuthError::new(Code::InvalidRequest, text),
+        IssueRefused::TooLarge | IssueRefused::Unbound(_) => OAuthError::new(Code::InvalidRequest, text),
     }
 }
 
@@ -213,9 +213,11 @@ fn of_code(error: &RedeemError, client_id: &str) -> OAuthError {
             tracing::warn!(client_id, "code used again: its grant has ended");
             OAuthError::new(Code::InvalidGrant, "Invalid authorization code")
         }
-        RedeemError::Unknown | RedeemError::OtherClient | RedeemError::RedirectUri | RedeemError::Verifier => {
-            code_is_bad()
-        }
+        RedeemError::Unknown
+        | RedeemError::OtherClient
+        | RedeemError::RedirectUri
+        | RedeemError::Verifier
+        | RedeemError::Unproven => code_is_bad(),
         RedeemError::Grant(refused) => of_grant(refused, client_id).unwrap_or_else(code_is_bad),
     }
 }
@@ -249,7 +251,7 @@ fn of_refresh(error: &RefreshError, client_id: &str) -> OAuthError {
             tracing::warn!(client_id, "refresh token used again: its family has ended");
             OAuthError::new(Code::InvalidGrant, "Invalid refresh token")
         }
-        RefreshError::Unknown | RefreshError::OtherClient => token_is_bad(),
+        RefreshError::Unknown | RefreshError::OtherClient | RefreshError::Unproven => token_is_bad(),
         RefreshError::Scope(_) | RefreshError::NoScope => OAuthError::new(Code::InvalidScope, error.to_string()),
         RefreshError::Grant(refused) => of_grant(refused, client_id).unwrap_or_else(token_is_bad),
     }
@@ -267,7 +269,9 @@ fn of_exchange(error: &ExchangeError, client_id: &str) -> OAuthError {
         ExchangeError::Actor(_) | ExchangeError::ActorInactive(_) | ExchangeError::ActorOfOther => {
             token_is_bad("actor")
         }
-        ExchangeError::ActorIsSubject | ExchangeError::TooManyActors => OAuthError::new(Code::InvalidRequest, text),
+        ExchangeError::ActorIsSubject | ExchangeError::TooManyActors | ExchangeError::Unproven(_) => {
+            OAuthError::new(Code::InvalidRequest, text)
+        }
         ExchangeError::OwnRefreshToken
         | ExchangeError::OfProxyGroups
         | ExchangeError::NoPolicy

@@ -92,7 +92,7 @@ impl Issued<'_> {
         );
         let body = TokenResponse {
             access_token: self.access_token,
-            token_type: "Bearer",
+            token_type: self.prepared.token_type,
             refresh_token: self.refresh_token.map(RefreshToken::reveal),
             expires_in: self.prepared.expires_in,
             scope: self.prepared.scopes.to_string(),

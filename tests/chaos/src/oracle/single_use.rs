@@ -1,5 +1,6 @@
-//! I6, I7 and I8: a refresh token, a code, a device code, a service's assertion or the code of a second factor is good once. A
-//! confidential client that presents its refresh token again within the grace gets the same successor, and a device that polls again the same refresh token.
+//! I6, I7 and I8: a refresh token, a code, a device code, an assertion, a proof of a key, a pushed request or the code of a second
+//! factor is good once. A confidential client that presents its refresh token again within the grace
+//! gets the same successor, and a device that polls again the same refresh token.
 
 use std::collections::BTreeSet;
 
@@ -15,6 +16,10 @@ pub(crate) enum Kind {
     Assertion,
     /// The code of an authenticator app, or a recovery code.
     Factor,
+    /// A proof that a client holds a key.
+    Proof,
+    /// The address of a pushed request.
+    Pushed,
     /// A public client's refresh token.
     Strict,
     /// A confidential client's.
@@ -47,6 +52,11 @@ impl Presented {
         self.answers.len() > 1
     }
 
+    /// Whether it gave something at least once.
+    pub(crate) fn was_taken(&self) -> bool {
+        self.answers.iter().any(|(_, answered)| matches!(answered, Answered::Given(_)))
+    }
+
     /// What was given too often.
     pub(crate) fn check(&self) -> Option<Violation> {
         let given: Vec<&str> = self
@@ -76,10 +86,23 @@ impl Presented {
                 "I7",
                 format!("a second factor's code presented {times} times signed in {} times", given.len()),
             )),
+            Kind::Proof if given.len() > 1 => {
+                Some(Violation::new("I7", format!("a proof presented {times} times was taken {} times", given.len())))
+            }
+            Kind::Pushed if given.len() > 1 => {
+                Some(Violation::new("I7", format!("a pushed request gave {} codes", given.len())))
+            }
             Kind::Device if given.iter().collect::<BTreeSet<_>>().len() > 1 => {
                 Some(Violation::new("I8", format!("a device code presented {times} times gave several refresh tokens")))
             }
-            Kind::Code | Kind::Assertion | Kind::Factor | Kind::Strict | Kind::Graceful | Kind::Device => None,
+            Kind::Code
+            | Kind::Assertion
+            | Kind::Factor
+            | Kind::Proof
+            | Kind::Pushed
+            | Kind::Strict
+            | Kind::Graceful
+            | Kind::Device => None,
         }
     }
 }

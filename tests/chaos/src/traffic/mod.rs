@@ -5,6 +5,7 @@ mod factors;
 mod people;
 mod record;
 mod registers;
+mod requests;
 mod revoking;
 mod single_use;
 mod suspending;

@@ -123,6 +123,8 @@ impl Actor {
             }
             self.asserts(number).await;
             if number % DEVICES == 0 {
+                self.proves(number).await;
+                let _ = self.pushes(&application, &mut browser, number).await;
                 let _ = self.connects(&application, &person, &mut browser, number).await;
                 continue;
             }

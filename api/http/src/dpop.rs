@@ -1,0 +1,21 @@
+//! The `DPoP` header of a request (RFC 9449 §4.1).
+
+use http::HeaderName;
+use http::request::Parts;
+use woad_identity::binding::{DpopFault, DpopProof};
+use woad_identity::realm::Realm;
+
+const DPOP: HeaderName = HeaderName::from_static("dpop");
+
+/// Whether a request has the header.
+pub(crate) fn is_sent(parts: &Parts) -> bool {
+    parts.headers.contains_key(DPOP)
+}
+
+/// The one proof of a request, which may present this access token.
+pub(crate) fn proof(parts: &Parts, realm: &Realm, access_token: Option<&str>) -> Result<DpopProof, DpopFault> {
+    let mut all = parts.headers.get_all(DPOP).iter();
+    let (Some(only), None) = (all.next(), all.next()) else { return Err(DpopFault::Count) };
+    let text = only.to_str().map_err(|_| DpopFault::Malformed)?;
+    DpopProof::parse(text, realm, (parts.method.as_str(), parts.uri.path()), access_token)
+}
