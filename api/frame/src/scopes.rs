@@ -151,6 +151,7 @@ fn words(scope: &str) -> Words<'_> {
             "storage.stage" => Words::Path("scope-storage-stage", path_with_slash),
             "storage.poll" => Words::Path("scope-storage-poll", path_with_slash),
             "wlcg.groups" => Words::Path("scope-group", path_with_slash),
+            "wlcg.capabilityset" => Words::Path("scope-capability-set", path_with_slash),
             _ => Words::Name("scope-unknown", scope),
         };
     }

@@ -11,10 +11,10 @@ use woad_http::{Metrics, Services};
 use woad_identity::consent::Remember;
 
 use crate::assertion_test::GRANT;
+use crate::certificate_test;
 use crate::people_testing::{APP, VERIFIER, WEB, WEB_SCOPES};
 use crate::signing_testing::{Key, with};
 use crate::testing::{Answer, FORM, HOST_NAME, NOW_MS, OAuthError, World, basic, secret};
-use crate::certificate_test;
 
 const NOW: u64 = NOW_MS / 1000;
 

@@ -133,6 +133,11 @@ macro_rules! client_fields {
             #[stored(bool, tag = "82", since = 3, limits = any)]
             tls_client_certificate_bound_access_tokens: bool,
 
+            /// A host name. Clients with the same one know people by ids that no other client knows; empty: by their own ids.
+            #[shown(label = "pairwise subjects of", option = "pairwise-sector", value = Text("HOST"))]
+            #[stored(string, tag = "83", since = 3, limits = sector)]
+            pairwise_sector: String,
+
             /// Whether it may introspect tokens.
             #[shown(label = "may introspect", option = "allow-introspection", value = Switch)]
             #[stored(bool, tag = "20", since = 1, limits = any)]

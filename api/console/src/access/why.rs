@@ -119,6 +119,7 @@ fn line(lang: Lang, seen: Seen<'_, impl Read>, name: &str, explained: &ScopeExpl
         Verdict::Dropped(DroppedBecause::ClientHoldsNoMore) | Verdict::Refused(ScopeRefused::NotAllowed(_)) => {
             ("rules-of-access-why-not-held", None)
         }
+        Verdict::Refused(ScopeRefused::NotMember(_)) => ("rules-of-access-why-not-member", None),
         Verdict::Refused(ScopeRefused::Fault(_)) => ("rules-of-access-why-malformed", None),
     };
     let other = match by {

@@ -182,6 +182,7 @@ rules-of-access-why-openid = { $scope }: ja. Das bekommen alle.
 rules-of-access-why-itself = { $scope }: ja. Die Anwendung hat es.
 rules-of-access-why-role = { $scope }: nein. Das gibt Macht über die Organisation und braucht eine Rolle, die { $name } nicht hat.
 rules-of-access-why-not-held = { $scope }: nein. Die Anwendung darf nicht darum bitten, und bekommt nichts, wenn sie es tut.
+rules-of-access-why-not-member = { $scope }: nein. Sie ist für Mitglieder dieser Gruppe, und die Anwendung bekommt nichts, wenn sie so bittet.
 rules-of-access-why-malformed = { $scope }: nein. So schreibt man keine Berechtigung, und die Anwendung bekommt nichts, wenn sie so bittet.
 rules-of-access-why-suspended-application = Die Anwendung ist gesperrt.
 rules-of-access-why-no-people = Bei dieser Anwendung kann sich niemand anmelden.

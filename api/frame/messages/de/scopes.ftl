@@ -43,6 +43,7 @@ scope-entitlements = sehen, zu welchen Gruppen Sie gehören, als Berechtigungsme
 scope-assurance = sehen, wie gut Ihre Identität geprüft wurde
 scope-ssh-keys = Ihre öffentlichen SSH-Schlüssel sehen
 scope-groups = sehen, zu welchen Gruppen Sie gehören
+scope-capability-set = mit den Rechten der Gruppe { $path } handeln, soweit sie hier aufgeführt sind
 scope-group = zeigen, dass Sie zur Gruppe { $path } gehören
 scope-storage-read = Daten in { $path } lesen
 scope-storage-create = Daten in { $path } hinzufügen

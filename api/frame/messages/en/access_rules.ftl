@@ -182,6 +182,7 @@ rules-of-access-why-openid = { $scope }: yes. Everybody gets it.
 rules-of-access-why-itself = { $scope }: yes. The application has it.
 rules-of-access-why-role = { $scope }: no. It gives power over the organisation, and takes a role that { $name } doesn't have.
 rules-of-access-why-not-held = { $scope }: no. The application may not ask for it, and gets nothing if it does.
+rules-of-access-why-not-member = { $scope }: no. It is for members of that group, and the application gets nothing if it asks so.
 rules-of-access-why-malformed = { $scope }: no. A scope is not written like this, and the application gets nothing if it asks so.
 rules-of-access-why-suspended-application = The application is suspended.
 rules-of-access-why-no-people = Nobody can sign in to this application.

@@ -43,6 +43,7 @@ scope-entitlements = see which groups you belong to, as entitlements
 scope-assurance = see how well your identity was checked
 scope-ssh-keys = see your public SSH keys
 scope-groups = see which groups you belong to
+scope-capability-set = act with the rights of the group { $path }, as far as they are listed here
 scope-group = show that you belong to the group { $path }
 scope-storage-read = read data in { $path }
 scope-storage-create = add data in { $path }

@@ -182,6 +182,7 @@ rules-of-access-why-openid = { $scope } : oui. Tout le monde l’obtient.
 rules-of-access-why-itself = { $scope } : oui. L’application l’a.
 rules-of-access-why-role = { $scope } : non. Il donne des droits sur l’organisation et exige un rôle que { $name } n’a pas.
 rules-of-access-why-not-held = { $scope } : non. L’application n’a pas le droit de le demander, et n’obtient rien si elle le fait.
+rules-of-access-why-not-member = { $scope } : non. Il est réservé aux membres de ce groupe, et l’application n’obtient rien si elle le demande.
 rules-of-access-why-malformed = { $scope } : non. Un scope ne s’écrit pas ainsi, et l’application n’obtient rien si elle le demande.
 rules-of-access-why-suspended-application = L’application est suspendue.
 rules-of-access-why-no-people = Personne ne peut se connecter à cette application.

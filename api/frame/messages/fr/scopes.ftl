@@ -43,6 +43,7 @@ scope-entitlements = voir les groupes dont vous êtes membre, sous forme d’hab
 scope-assurance = voir à quel point votre identité a été vérifiée
 scope-ssh-keys = voir vos clés SSH publiques
 scope-groups = voir les groupes dont vous êtes membre
+scope-capability-set = agir avec les droits du groupe { $path }, dans la limite de cette liste
 scope-group = montrer que vous êtes membre du groupe { $path }
 scope-storage-read = lire des données dans { $path }
 scope-storage-create = ajouter des données dans { $path }

@@ -182,6 +182,7 @@ rules-of-access-why-openid = { $scope }: sì. Lo ottengono tutti.
 rules-of-access-why-itself = { $scope }: sì. L’applicazione lo ha.
 rules-of-access-why-role = { $scope }: no. Dà potere sull’organizzazione e richiede un ruolo che { $name } non ha.
 rules-of-access-why-not-held = { $scope }: no. L’applicazione non può chiederlo, e se lo fa non ottiene nulla.
+rules-of-access-why-not-member = { $scope }: no. È riservato ai membri di quel gruppo, e se l’applicazione lo chiede non ottiene nulla.
 rules-of-access-why-malformed = { $scope }: no. Uno scope non si scrive così, e se l’applicazione lo chiede non ottiene nulla.
 rules-of-access-why-suspended-application = L’applicazione è sospesa.
 rules-of-access-why-no-people = Nessuno può accedere a questa applicazione.

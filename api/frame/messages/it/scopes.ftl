@@ -43,6 +43,7 @@ scope-entitlements = vedere di quali gruppi fa parte, sotto forma di entitlement
 scope-assurance = vedere quanto è stata verificata la Sua identità
 scope-ssh-keys = vedere le Sue chiavi SSH pubbliche
 scope-groups = vedere di quali gruppi fa parte
+scope-capability-set = agire con i diritti del gruppo { $path }, per quanto elencati qui
 scope-group = mostrare che fa parte del gruppo { $path }
 scope-storage-read = leggere dati in { $path }
 scope-storage-create = aggiungere dati in { $path }

@@ -69,6 +69,9 @@ impl Bearer {
         if whom == For::Us && !is_for_us(&token, realm) {
             return Ok(Err(Refusal::Audience));
         }
+        if whom == For::Us && token.is_pairwise() {
+            return Ok(Err(Refusal::Pairwise));
+        }
         let live = match token::live(read, &realm.key, &token)? {
             Ok(live) => live,
             Err(inactive) => return Ok(Err(Refusal::Inactive(inactive))),
@@ -101,6 +104,9 @@ enum Refusal {
     Inactive(Inactive),
     #[error("token of another audience")]
     Audience,
+    /// Our APIs name people by their own ids.
+    #[error("token with a pairwise subject")]
+    Pairwise,
     #[error("realm is gone")]
     RealmGone,
 }
@@ -158,7 +164,7 @@ impl BearerCall {
             Ok(verified) => verified,
             Err(reason) => {
                 tracing::info!(%reason, "access token refused");
-                if matches!(reason, Refusal::Inactive(_) | Refusal::Audience) {
+                if matches!(reason, Refusal::Inactive(_) | Refusal::Audience | Refusal::Pairwise) {
                     incoming.context.presented.is_genuine();
                 }
                 return Err(refused(BearerError::Invalid));

@@ -118,6 +118,7 @@ fn fixed(realm: &Realm, level: Level, known: &[KnownScope]) -> Value {
         let of_keys = AssertionAlg::ALL.iter().filter(|alg| alg.method() == AuthMethod::PrivateKeyJwt);
         let of_keys: Value = of_keys.map(|alg| alg.name()).collect();
         members.insert("pushed_authorization_request_endpoint".to_owned(), url(PUSH_PATH).into());
+        members.insert("subject_types_supported".to_owned(), json!(["public", "pairwise"]));
         members.insert("request_parameter_supported".to_owned(), true.into());
         members.insert("response_modes_supported".to_owned(), json!(["query", "form_post"]));
         members.insert("request_object_signing_alg_values_supported".to_owned(), of_keys.clone());

@@ -97,7 +97,7 @@ async fn values_that_cannot_be_are_refused_with_a_reason() {
         ("logo_uri", json!("javascript:alert(1)"), metadata),
         ("client_uri", json!("javascript:alert(1)"), metadata),
         ("sector_identifier_uri", json!("x"), metadata),
-        ("subject_type", json!("pairwise"), metadata),
+        ("subject_type", json!("ephemeral"), metadata),
         ("software_statement", json!("eyJhbGciOiJub25lIn0.e30."), "invalid_software_statement"),
         ("jwks", private, metadata),
         ("jwks_uri", json!("http://169.254.169.254/"), metadata),
@@ -114,6 +114,24 @@ async fn values_that_cannot_be_are_refused_with_a_reason() {
         let refused = world.register(&sent).await;
         assert_eq!(refused.error(), (400, code.to_owned()), "{:.300}", sent.to_string());
         assert!(refused.json()["error_description"].as_str().unwrap().len() > 10, "{}", refused.text);
+    }
+}
+
+#[tokio::test]
+async fn c10_the_sector_of_pairwise_subjects_is_the_one_host_of_the_redirect_uris() {
+    let world = World::open_to(Registrants::Anyone);
+    let mut sent = with("subject_type", json!("pairwise"));
+    sent["redirect_uris"] = json!(["https://App.example/a", "https://app.example:8443/b"]);
+    let made = world.register(&sent).await.json();
+    assert_eq!(
+        (&made["subject_type"], &made["pairwise_sector"]),
+        (&json!("pairwise"), &json!("app.example")),
+        "{made}"
+    );
+    for uris in [json!(["https://app.example/a", "https://other.example/a"]), json!(["http://127.0.0.1/a"])] {
+        sent["redirect_uris"] = uris;
+        let refused = world.register(&sent).await;
+        assert!(refused.status == 400 && refused.text.contains("of one host"), "{}", refused.text);
     }
 }
 

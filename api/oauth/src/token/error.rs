@@ -192,7 +192,9 @@ pub(crate) fn of_decision(refused: &IssueRefused, client_id: &str) -> OAuthError
         IssueRefused::Scope(ScopeRefused::NotAllowed(scope)) => {
             OAuthError::new(Code::InvalidScope, format!("Scope '{scope}' not allowed for client '{client_id}'"))
         }
-        IssueRefused::Scope(ScopeRefused::Fault(_)) => OAuthError::new(Code::InvalidScope, text),
+        IssueRefused::Scope(ScopeRefused::Fault(_) | ScopeRefused::NotMember(_)) => {
+            OAuthError::new(Code::InvalidScope, text)
+        }
         IssueRefused::Suspended => suspended(client_id),
         IssueRefused::Grant(_) | IssueRefused::PublicClient => OAuthError::new(Code::UnauthorizedClient, text),
         IssueRefused::UserGone | IssueRefused::Stopped(_) | IssueRefused::SecondFactor => {

@@ -2,7 +2,7 @@
 //! if it is something else.
 
 use super::uris;
-use crate::realm::Realm;
+use crate::realm::{HostName, Realm};
 use crate::text;
 
 /// Entries of a list field.
@@ -30,6 +30,12 @@ pub(super) fn description(text: &str, _: &Realm) -> Verdict {
 
 pub(super) fn page(uri: &str, _: &Realm) -> Verdict {
     must(uri.is_empty() || uris::is_page(uri), "a URL of at most 2048 bytes")
+}
+
+/// One spelling, since each other would give people other ids.
+pub(super) fn sector(host: &str, _: &Realm) -> Verdict {
+    let is_host = HostName::parse(host).is_ok_and(|read| read.as_str() == host);
+    must(host.is_empty() || is_host, "a host name in small letters")
 }
 
 /// An address that nodes send requests to.

@@ -75,6 +75,10 @@ pub struct ClientObject {
     pub require_second_factor: bool,
     #[serde(skip_serializing_if = "String::is_empty")]
     pub backchannel_logout_uri: String,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub pairwise_sector: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub subject_type: Option<&'static str>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub tls_client_certificate_bound_access_tokens: bool,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
@@ -168,6 +172,8 @@ pub fn object(id: &ClientId, row: &Client) -> Result<ClientObject, Abort> {
         approved_for_everybody: row.approved_for_everybody,
         require_second_factor: row.require_second_factor,
         backchannel_logout_uri: row.backchannel_logout_uri.clone(),
+        pairwise_sector: row.pairwise_sector.clone(),
+        subject_type: (!row.pairwise_sector.is_empty()).then_some("pairwise"),
         tls_client_certificate_bound_access_tokens: row.tls_client_certificate_bound_access_tokens,
         dpop_bound_access_tokens: row.dpop_bound_access_tokens,
         require_signed_request_object: row.require_signed_request_object,

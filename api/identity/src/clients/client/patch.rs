@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::kinds::{AuthMethod, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType};
-use super::limits::{MAX_LIST, any, at_most, description, page, redirects, server};
+use super::limits::{MAX_LIST, any, at_most, description, page, redirects, sector, server};
 use super::record::Client;
 use super::{key_set, secret, uris};
 use crate::domain_error::{Class, Refusal};

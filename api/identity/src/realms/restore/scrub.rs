@@ -303,6 +303,7 @@ fn client(old: Client, number: u64) -> Client {
         require_signed_request_object: old.require_signed_request_object,
         dpop_bound_access_tokens: old.dpop_bound_access_tokens,
         tls_client_certificate_bound_access_tokens: old.tls_client_certificate_bound_access_tokens,
+        pairwise_sector: if old.pairwise_sector.is_empty() { String::new() } else { "sector.invalid".to_owned() },
         requests_per_minute: old.requests_per_minute,
         id_token_signed_response_alg: old.id_token_signed_response_alg,
         userinfo_signed_response_alg: old.userinfo_signed_response_alg,

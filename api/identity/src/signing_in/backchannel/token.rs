@@ -5,9 +5,10 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use raft_store_core::{Abort, Read};
 use serde_json::json;
 
-use crate::ids::{ClientId, RealmId};
+use crate::ids::{ClientId, RealmId, UserId};
 use crate::keys::KeyCache;
 use crate::outbox::Logout;
+use crate::token::pairwise;
 use crate::{client, realm};
 
 /// How long one counts, in seconds.
@@ -29,10 +30,12 @@ pub fn token(
     let client = client::get(read, &realm, &id)?.filter(|client| client.row.backchannel_logout_uri == logout.url);
     let (Some(realm), Some(client)) = (realm::get(read, &realm)?, client) else { return Ok(None) };
     let Ok(signer) = keys.id_token_signer(read, &realm.row, &client)? else { return Ok(None) };
+    let Ok(user) = UserId::parse(&logout.user) else { return Ok(None) };
+    let subject = pairwise::subject(read, &realm.key, &client.row.pairwise_sector, user)?;
     let now = read.now().seconds();
     let claims = json!({
         "iss": realm.row.issuer,
-        "sub": logout.user,
+        "sub": subject.to_string(),
         "aud": logout.client,
         "iat": now,
         "exp": now + LIFE,

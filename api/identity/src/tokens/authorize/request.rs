@@ -11,13 +11,14 @@ use super::parameters::{
 use super::prompt::{Prompt, Prompts};
 use super::target::Address;
 use crate::audience::Audience;
-use crate::ids::ClientId;
+use crate::client;
+use crate::ids::{ClientId, UserId};
 use crate::keys::KeyCache;
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::scope::{Held, ScopeList};
 use crate::session::Acr;
-use crate::token;
+use crate::token::{self, pairwise};
 
 /// Bytes of a request that travels on: in base64, with its proof, it fits a URL.
 pub const MAX_REQUEST: usize = 5 * 1024;
@@ -143,6 +144,13 @@ impl ParsedRequest {
         keys: &KeyCache,
     ) -> Result<AuthorizationRequest, Abort> {
         let AuthorizationRequest(mut fields) = self.request;
+        let named = fields.subject.as_deref().and_then(|subject| UserId::parse(subject).ok());
+        if let (Some(subject), Ok(id)) = (named, ClientId::parse(&fields.client_id))
+            && let Some(client) = client::get(read, &realm.key, &id)?
+        {
+            fields.subject =
+                Some(pairwise::person(read, &realm.key, &client.row.pairwise_sector, subject)?.to_string());
+        }
         if let Some(hint) = &self.id_token_hint {
             match token::verify_id_token(read, realm, keys, hint)? {
                 Ok(hint) => fields.subject = Some(hint.user.to_string()),

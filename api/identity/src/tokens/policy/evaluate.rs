@@ -6,7 +6,7 @@ use super::kinds::{Rule, Selector};
 use super::matcher::Matcher;
 use super::record::PolicyId;
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::scope::Scope;
+use crate::scope::{Scope, ScopeList};
 
 /// Where a policy stands; asked in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -46,6 +46,7 @@ pub struct DecidedBy {
 
 struct Policy {
     level: Level,
+    group: Option<GroupId>,
     id: PolicyId,
     rule: Rule,
     matcher: Matcher,
@@ -75,9 +76,17 @@ impl Policies {
                 Selector::Account(_) | Selector::Group(_) => continue,
             };
             let matcher = Matcher::of(&stored.row)?;
-            policies.push(Policy { level, id: stored.key.1, rule, matcher });
+            let group = if let Selector::Group(group) = stored.row.selector()? { Some(group) } else { None };
+            policies.push(Policy { level, group, id: stored.key.1, rule, matcher });
         }
         Ok(Self(policies))
+    }
+
+    /// The scopes that the policies of a group permit: those that they name, then those of `others` that they cover.
+    pub(crate) fn permitted_to(&self, group: GroupId, others: &ScopeList) -> ScopeList {
+        let own = || self.0.iter().filter(|policy| policy.group == Some(group) && policy.rule == Rule::Permit);
+        let covered = others.iter().filter(|scope| own().any(|policy| policy.matcher.matches(Rule::Permit, scope)));
+        own().flat_map(|policy| policy.matcher.named()).chain(covered.cloned()).collect()
     }
 
     /// Which policy decides this canonical scope; `None`: none does, and it is not given.

@@ -117,6 +117,17 @@ impl Matcher {
         })
     }
 
+    /// The scopes that it names one by one.
+    pub(super) fn named(&self) -> Vec<Scope> {
+        match self {
+            Self::Equal(scopes) => scopes.iter().flat_map(|scope| Scope::parse(scope)).collect(),
+            Self::Path(paths) => {
+                paths.iter().flat_map(|(name, path)| Scope::parse(&format!("{name}:{}", path.as_str()))).collect()
+            }
+            Self::All | Self::Regexp(_) => Vec::new(),
+        }
+    }
+
     /// Whether it matches a canonical scope. A path that is not normal lies below no path that is permitted, and may
     /// lie below every one that is denied.
     pub(super) fn matches(&self, rule: Rule, asked: &Scope) -> bool {

@@ -13,8 +13,8 @@ use crate::grant::{self, Behind, Grant, GrantRefused, GrantUse};
 use crate::obstacle::Way;
 use crate::realm::Realms;
 use crate::scope::system::own_part;
-use crate::scope::{Held, Scope, ScopeList, canonical};
-use crate::token::{self, GrantId, Permit};
+use crate::scope::{Held, Scope, ScopeList, canonical, capability_set};
+use crate::token::{self, About, GrantId, Permit, Preview};
 use crate::{Decided, refuse};
 
 /// What a client presents.
@@ -180,7 +180,7 @@ fn permit(
     let granted = held.scopes()?;
     let scopes = match presented.scopes.filter(|asked| !asked.is_empty()) {
         Some(asked) => match narrowed(&granted, asked, &realm.row.path_scopes) {
-            Ok(scopes) => scopes,
+            Ok(scopes) => with_capability_sets(read, realm, client, held, scopes)?,
             Err(refused) => return Ok(Err(refused)),
         },
         None => still_held(&granted, &client.record().scopes()?, &realm.row.path_scopes),
@@ -209,6 +209,23 @@ fn narrowed(granted: &ScopeList, asked: &ScopeList, own: &[String]) -> Result<Sc
         }
     };
     asked.iter().map(one).collect()
+}
+
+/// The same scopes, and of those granted the ones that a set among them brings today.
+fn with_capability_sets(
+    read: &impl Read,
+    realm: &Stored<Realms>,
+    client: &AuthenticatedClient,
+    held: &Grant,
+    asked: ScopeList,
+) -> Result<ScopeList, Abort> {
+    let sets: ScopeList = asked.iter().filter(|scope| capability_set(scope).is_some()).cloned().collect();
+    let (false, About::Person(user)) = (sets.is_empty(), held.about()?) else { return Ok(asked) };
+    let grant = GrantType::RefreshToken;
+    let preview = Preview { client: client.stored(), user: Some(user), grant, scopes: Some(&sets), expires_in: None };
+    let (brought, granted) = (token::preview(read, realm, &preview)?.unwrap_or_default(), held.scopes()?);
+    let granted = Held::new(&granted, &realm.row.path_scopes);
+    Ok(asked.iter().chain(brought.iter().filter(|scope| granted.allow(scope))).cloned().collect())
 }
 
 /// The scopes granted, less those that were taken from the client since.

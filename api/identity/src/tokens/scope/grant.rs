@@ -15,6 +15,9 @@ pub enum ScopeRefused {
     /// The client does not hold it.
     #[error("Scope '{0}' not allowed")]
     NotAllowed(Scope),
+    /// It asks for the scopes of a group that the person is not in.
+    #[error("Scope '{0}' is for members of that group")]
+    NotMember(Scope),
 }
 
 /// A requested scope, in its canonical form if it has one, and whether the client holds it.

@@ -19,6 +19,14 @@ const WLCG_GROUPS: &str = "wlcg.groups";
 /// The whole form of a WLCG group scope.
 const WLCG_GROUPS_FORM: &str = r"\Awlcg\.groups(?::((?:/[a-zA-Z0-9][a-zA-Z0-9_.-]*)+))?\z";
 
+/// The scope by which a client may ask for the scopes of any group.
+const CAPABILITY_SET: &str = "wlcg.capabilityset";
+
+/// The full name of the group whose scopes this one asks for.
+pub(crate) fn capability_set(scope: &Scope) -> Option<&str> {
+    scope.as_str().strip_prefix(CAPABILITY_SET)?.strip_prefix(":/")
+}
+
 /// How a scope is compared.
 enum Shape<'a> {
     /// Byte by byte.
@@ -83,6 +91,7 @@ impl<'a> Held<'a> {
     ///
     /// - Path scopes: the path itself and what lies below it.
     /// - `wlcg.groups`: every well-formed group scope; one with a group only itself.
+    /// - `wlcg.capabilityset`: itself and the set of every group.
     /// - `scim:write`: itself and `iam:self.write`, which is a part of it.
     /// - `profile`, `email`, `phone`: themselves and each claim that they tell ([`single_claim`]).
     /// - All others: themselves.
@@ -103,6 +112,7 @@ fn allows((held, held_as): &(&Scope, Shape<'_>), (asked, asked_as): (&Scope, &Sh
     match (held_as, asked_as) {
         (Shape::Equal, Shape::Equal) => {
             *held == asked
+                || (held.as_str() == CAPABILITY_SET && capability_set(asked).is_some())
                 || own_part(held.as_str()) == Some(asked.as_str())
                 || single_claim(asked.as_str()).is_some_and(|(_, whole)| whole == held.as_str())
         }

@@ -12,6 +12,7 @@ pub mod system;
 pub use claim::{SINGLE_CLAIMS, single_claim};
 pub use grant::{Offered, ScopeRefused, offer};
 pub use list::{MAX_SCOPE_LEN, MAX_SCOPES, Scope, ScopeFault, ScopeList};
+pub(crate) use matcher::capability_set;
 pub use matcher::{Held, canonical};
 
 pub(crate) use claim::{decided_by, telling};

@@ -10,6 +10,7 @@ use serde_json::{Map, Value};
 use super::act::ACT;
 use super::group_limit::GroupLimit;
 use super::jti::Jti;
+use super::pairwise;
 use crate::binding::Confirmation;
 use crate::client;
 use crate::ids::{ClientId, UserId};
@@ -119,6 +120,12 @@ pub struct VerifiedToken {
 }
 
 impl VerifiedToken {
+    /// Whether its client is not to know its person's own id.
+    #[must_use]
+    pub fn is_pairwise(&self) -> bool {
+        self.claims.rest.contains_key(pairwise::SECTOR)
+    }
+
     /// The only groups of its person that it may speak of; `None`: all.
     #[must_use]
     pub(crate) fn groups(&self) -> Option<GroupLimit> {
@@ -160,7 +167,11 @@ pub fn verify(
         }
         _ => None,
     };
-    Ok(parsed(claims, service))
+    let mut token = parsed(claims, service);
+    if let Ok(VerifiedToken { user: Some(user), claims, .. }) = &mut token {
+        *user = pairwise::person(read, &realm.key, pairwise::sector_in(&claims.rest), *user)?;
+    }
+    Ok(token)
 }
 
 fn parsed(claims: AccessClaims, service: Option<ClientId>) -> Result<VerifiedToken, TokenFault> {

@@ -151,6 +151,8 @@ pub struct Permit {
     pub(super) sid: String,
     /// What the access token is bound to.
     pub(super) confirmation: Option<Confirmation>,
+    /// The sector whose id of the person the tokens have; empty: they have the person's own.
+    pub(super) sector: String,
     pub(super) now: Timestamp,
     pub(super) revision: Revision,
 }
@@ -334,7 +336,9 @@ pub(super) fn decide_on(
         Ok(scopes) => scopes,
         Err(refused) => return Ok(Err(refused)),
     };
-    let signed_in = judged.person.map(|person| ask.subject.signed_in(person));
+    let person = judged.person.map(|person| person.in_sector(read, realm, &client.pairwise_sector)).transpose()?;
+    let sector = if person.is_some() { client.pairwise_sector.clone() } else { String::new() };
+    let signed_in = person.map(|person| ask.subject.signed_in(person));
     if client.require_second_factor && signed_in.as_ref().is_some_and(|by| !Amr::are_two_factors(&by.amr)) {
         return Ok(Err(IssueRefused::SecondFactor));
     }
@@ -360,6 +364,7 @@ pub(super) fn decide_on(
         rfc9068: client.rfc9068_access_tokens,
         sid: String::new(),
         confirmation: None,
+        sector,
         now: read.now(),
         revision: read.revision(),
     }))

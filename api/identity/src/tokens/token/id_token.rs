@@ -8,6 +8,7 @@ use serde_json::{Map, Value};
 
 use super::claims::distinct;
 use super::decide::Permit;
+use super::pairwise;
 use super::profile::{Profile, WLCG_VERSION};
 use crate::client;
 use crate::ids::{ClientId, UserId};
@@ -51,6 +52,8 @@ struct Claims<'a> {
     #[serde(rename = "wlcg.ver", skip_serializing_if = "Option::is_none")]
     wlcg_ver: Option<&'static str>,
     sub: String,
+    #[serde(skip_serializing_if = "str::is_empty")]
+    sector: &'a str,
     aud: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
     kid: Option<String>,
@@ -115,6 +118,7 @@ pub(super) fn claims(permit: &Permit, auth_time: bool, tie: Tie<'_>) -> Result<V
     let claims = Claims {
         wlcg_ver: wlcg.then_some(WLCG_VERSION),
         sub: permit.sub(),
+        sector: &permit.sector,
         aud: permit.client.as_str(),
         kid: tie.kid,
         iss: &permit.issuer,
@@ -185,16 +189,14 @@ pub fn verify_id_token(
         }
         Err(fault) => return Ok(Err(fault)),
     };
-    Ok(verified.and_then(|claims| {
-        let foreign = FOREIGN_CLAIMS.iter().any(|name| claims.rest.contains_key(*name));
-        if foreign || claims.kid != kid {
-            return Err(TokenFault::Malformed);
-        }
-        Ok(IdTokenClaims {
-            user: UserId::parse(&claims.sub).map_err(|_| TokenFault::Malformed)?,
-            client: ClientId::parse(&claims.aud).map_err(|_| TokenFault::Malformed)?,
-            iat: claims.iat,
-            exp: claims.exp,
-        })
-    }))
+    let claims = match verified {
+        Ok(claims) => claims,
+        Err(fault) => return Ok(Err(fault)),
+    };
+    let is_own = claims.kid == kid && !FOREIGN_CLAIMS.iter().any(|name| claims.rest.contains_key(*name));
+    let (true, Ok(subject), Ok(client)) = (is_own, UserId::parse(&claims.sub), ClientId::parse(&claims.aud)) else {
+        return Ok(Err(TokenFault::Malformed));
+    };
+    let user = pairwise::person(read, &realm.key, pairwise::sector_in(&claims.rest), subject)?;
+    Ok(Ok(IdTokenClaims { user, client, iat: claims.iat, exp: claims.exp }))
 }

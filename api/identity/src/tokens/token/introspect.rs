@@ -76,11 +76,15 @@ pub fn introspect(
     if !caller.record().allow_introspection {
         return Ok(Err(IntrospectRefused::NotAllowed));
     }
-    let said = if refresh::is_refresh_token(token) {
+    let mut said = if refresh::is_refresh_token(token) {
         of_refresh_token(read, realm, caller, token)?
     } else {
         of_access_token(read, realm, keys, caller, token)?
     };
+    // A name would tell who is behind a pairwise subject.
+    if let (Introspection::Active(fields), false) = (&mut said, caller.record().pairwise_sector.is_empty()) {
+        fields.remove("username");
+    }
     Ok(Ok(said))
 }
 
@@ -139,9 +143,9 @@ fn of_refresh_token(
     let granted = family.row.grant()?.scopes()?;
     let (scopes, sub, name) = match behind {
         Behind::Person(user) => {
-            let person = Person::of(read, realm, *user)?;
+            let person = Person::of(read, realm, *user)?.in_sector(read, realm, &client.row.pairwise_sector)?;
             let name = person.row().user_name.clone();
-            (still_given(read, realm, &client, &person, &granted)?, person.id().to_string(), Some(name))
+            (still_given(read, realm, &client, &person, &granted)?, person.subject().to_string(), Some(name))
         }
         Behind::Service(service) => (still_held(realm, &client, &granted)?, service.to_string(), None),
     };

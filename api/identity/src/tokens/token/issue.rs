@@ -20,6 +20,8 @@ struct Claims<'a> {
     #[serde(rename = "wlcg.ver", skip_serializing_if = "Option::is_none")]
     wlcg_ver: Option<&'static str>,
     sub: String,
+    #[serde(skip_serializing_if = "str::is_empty")]
+    sector: &'a str,
     #[serde(skip_serializing_if = "Option::is_none")]
     aud: Option<Aud<'a>>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -133,6 +135,7 @@ pub(super) fn claims(permit: &Permit, jti: &Jti) -> Result<(u64, Vec<u8>), Issue
     let claims = Claims {
         wlcg_ver: wlcg.then_some(WLCG_VERSION),
         sub: permit.sub(),
+        sector: &permit.sector,
         aud,
         nbf: permit.nbf_offset.map(|offset| iat.saturating_sub(u64::from(offset))),
         scope: permit.scopes.to_string(),
@@ -176,7 +179,7 @@ impl Permit {
     /// Whom the token is about.
     pub(super) fn sub(&self) -> String {
         match (&self.signed_in, &self.exchanged) {
-            (Some(signed_in), _) => signed_in.person.id().to_string(),
+            (Some(signed_in), _) => signed_in.person.subject().to_string(),
             (None, Some(ExchangedSubject { about: About::Service(service), .. })) => service.to_string(),
             (None, _) => self.client.to_string(),
         }

@@ -13,7 +13,7 @@ use crate::policy::{DecidedBy, Policies, Rule};
 use crate::realm::Realms;
 use crate::role::{self, Role};
 use crate::scope::system::{Power, own_part};
-use crate::scope::{Held, Scope, ScopeList, ScopeRefused, decided_by, offer};
+use crate::scope::{Held, MAX_SCOPES, Scope, ScopeList, ScopeRefused, capability_set, decided_by, offer};
 use crate::user;
 
 /// The scope that no policy can deny: it reveals nothing but the user's id.
@@ -99,7 +99,12 @@ impl Judgement {
             Verdict::Refused(refused) => Some(refused.clone()),
             Verdict::Given(_) | Verdict::Dropped(_) => None,
         });
-        refused.map_or_else(|| Ok(self.given()), |refused| Err(refused.into()))
+        match (refused, self.given()) {
+            (Some(refused), _) => Err(refused.into()),
+            // Capability sets can bring more than a request may name.
+            (None, given) if given.len() > MAX_SCOPES => Err(IssueRefused::TooLarge),
+            (None, given) => Ok(given),
+        }
     }
 
     fn given(&self) -> ScopeList {
@@ -121,7 +126,12 @@ pub(super) fn judge(read: &impl Read, realm: &Stored<Realms>, case: &Case<'_>) -
             let of_held = |scope: &Scope| allowed(&policies, person, &roles, scope);
             let weighed = weigh((&held, own), case.asked, of_held);
             // A grant holds what its person saw, and nothing comes to it later.
-            if matches!(case.asked, Asked::Request(_)) { with_own_parts(weighed, of_held)? } else { weighed }
+            if matches!(case.asked, Asked::Request(_)) {
+                let weighed = with_capability_sets(weighed, (person, &policies), (&held, own), of_held);
+                with_own_parts(weighed, of_held)?
+            } else {
+                weighed
+            }
         }
         // The user does not exist, so no scopes are granted.
         (Some(_), None) => Vec::new(),
@@ -213,6 +223,32 @@ fn weigh(
             (scope, verdict)
         })
         .collect()
+}
+
+/// Adds the scopes of each group whose set is given, as far as the client holds them. What gives power in the realm is asked for by name.
+fn with_capability_sets(
+    mut weighed: Vec<(Scope, Verdict)>,
+    (person, policies): (&Person, &Policies),
+    (held, own): (&ScopeList, &[String]),
+    of_held: impl Fn(&Scope) -> Verdict,
+) -> Vec<(Scope, Verdict)> {
+    let mut more = Vec::new();
+    for (scope, verdict) in weighed.iter_mut().filter(|(_, verdict)| matches!(verdict, Verdict::Given(_))) {
+        let Some(name) = capability_set(scope) else { continue };
+        let Some(group) = person.group_named(name) else {
+            *verdict = Verdict::Refused(ScopeRefused::NotMember(scope.clone()));
+            continue;
+        };
+        let (permitted, held) = (policies.permitted_to(group, held), Held::new(held, own));
+        more.extend(permitted.iter().filter(|one| held.allow(one) && Power::of(one.as_str()) == Power::None).cloned());
+    }
+    for scope in more {
+        if weighed.iter().all(|(known, _)| *known != scope) {
+            let verdict = of_held(&scope);
+            weighed.push((scope, verdict));
+        }
+    }
+    weighed
 }
 
 /// Adds what the person gets in place of scopes that need a role which they don't have.

@@ -17,6 +17,7 @@ mod issue;
 pub mod jti;
 mod judge;
 mod live;
+pub(crate) mod pairwise;
 mod person;
 mod present;
 mod profile;
@@ -26,9 +27,13 @@ pub mod revoked;
 mod userinfo;
 
 #[cfg(test)]
+mod capability_set_test;
+#[cfg(test)]
 mod explain_test;
 #[cfg(test)]
 mod forged_test;
+#[cfg(test)]
+mod pairwise_test;
 #[cfg(test)]
 pub(crate) mod scene;
 #[cfg(test)]

@@ -7,6 +7,7 @@ use super::affiliation::{self, Affiliation, VOPERSON_ID};
 use super::claims::AccessClaims;
 use super::group_limit::{GroupLimit, PROXY_GROUPS};
 use super::groups::{self, TokenGroup};
+use super::pairwise;
 use super::profile::Profile;
 use crate::group;
 use crate::ids::{GroupId, UserId};
@@ -74,6 +75,8 @@ pub(super) const WLCG_GROUPS: &str = "wlcg.groups";
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Person {
     id: UserId,
+    /// The id by which the client knows them.
+    subject: UserId,
     row: User,
     organisation: String,
     affiliation: Affiliation,
@@ -89,6 +92,7 @@ impl Person {
         let id = user.key.1;
         let mut person = Self {
             id,
+            subject: id,
             row: user.row,
             organisation: realm.row.display_name.clone(),
             affiliation: Affiliation::of(&realm.row),
@@ -110,7 +114,23 @@ impl Person {
         user: Stored<Users>,
         claims: &AccessClaims,
     ) -> Result<Self, Abort> {
-        Ok(Self::of(read, realm, user)?.within(GroupLimit::of(claims).as_ref()))
+        let person = Self::of(read, realm, user)?.within(GroupLimit::of(claims).as_ref());
+        person.in_sector(read, realm, pairwise::sector_in(&claims.rest))
+    }
+
+    /// The same person as the clients of a sector know them; empty: as all others do.
+    pub(super) fn in_sector(self, read: &impl Read, realm: &Stored<Realms>, sector: &str) -> Result<Self, Abort> {
+        Ok(Self { subject: pairwise::subject(read, &realm.key, sector, self.id)?, ..self })
+    }
+
+    /// Their `sub`.
+    pub(super) const fn subject(&self) -> UserId {
+        self.subject
+    }
+
+    /// The group of this full name, if they are in it.
+    pub(super) fn group_named(&self, full_name: &str) -> Option<GroupId> {
+        self.group_ids.iter().zip(&self.groups).find(|(_, group)| group.full_name == full_name).map(|(id, _)| *id)
     }
 
     /// The same person with no other groups than these. Policies that deny something to the others still count.
@@ -240,7 +260,7 @@ impl Person {
 
     /// What a token of the `aarc` profile tells.
     fn put_affiliation(&self, out: &mut Map<String, Value>, scopes: &ScopeList) {
-        out.insert(VOPERSON_ID.into(), self.affiliation.person(self.id).into());
+        out.insert(VOPERSON_ID.into(), self.affiliation.person(self.subject).into());
         self.affiliation.put(out, scopes, &self.groups);
         affiliation::put_assurance(out, scopes, &self.row.assurance);
     }

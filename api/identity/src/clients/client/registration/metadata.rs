@@ -3,6 +3,7 @@
 use raft_store_core::{Abort, Level};
 use serde::Deserialize;
 use serde_json::Value;
+use url::Url;
 
 use super::RegistrationError;
 use super::scopes::{self, Chosen};
@@ -94,6 +95,10 @@ impl Metadata {
             Ok(grants) => grants,
             Err(error) => return Ok(Err(error)),
         };
+        let pairwise_sector = match self.sector(row, level) {
+            Ok(sector) => sector,
+            Err(error) => return Ok(Err(error)),
+        };
         let text = |text: &Option<String>| Some(text.clone().unwrap_or_default());
         let list = |list: &Option<Vec<String>>| Some(list.clone().unwrap_or_default());
         // Nodes of 0.2 ignore these, and so do all until the upgrade is finalised.
@@ -127,6 +132,7 @@ impl Metadata {
             require_signed_request_object: switch(self.require_signed_request_object),
             dpop_bound_access_tokens: switch(self.dpop_bound_access_tokens),
             tls_client_certificate_bound_access_tokens: switch(self.tls_client_certificate_bound_access_tokens),
+            pairwise_sector,
             ..ClientPatch::default()
         };
         Ok(Ok((patch, refused)))
@@ -146,6 +152,32 @@ impl Metadata {
         asked.filter(|uri| level >= Level::PEOPLE && uri.starts_with("https://")).unwrap_or_default()
     }
 
+    /// The sector that a client gets which asks for pairwise subjects: the one host of its redirect URIs. One that has a sector keeps
+    /// it, whatever it says later.
+    fn sector(&self, row: &Client, level: Level) -> Result<Option<String>, RegistrationError> {
+        match said(self.subject_type.as_ref()) {
+            None | Some("public") => return Ok(None),
+            Some("pairwise") if level >= Level::PEOPLE => {}
+            Some(_) => return invalid("subject_type", "one that the discovery document lists"),
+        }
+        if !row.pairwise_sector.is_empty() {
+            return Ok(None);
+        }
+        if said(self.sector_identifier_uri.as_ref()).is_some() {
+            return invalid(
+                "sector_identifier_uri",
+                "left out: an operator gives a client another sector than its host",
+            );
+        }
+        let host =
+            |uri: &String| Url::parse(uri).ok().filter(|url| url.scheme() == "https")?.host_str().map(str::to_owned);
+        let mut hosts = self.redirect_uris.iter().flatten().map(host);
+        match hosts.next().flatten() {
+            Some(first) if hosts.all(|other| other.as_ref() == Some(&first)) => Ok(Some(first)),
+            _ => invalid("subject_type", "pairwise only where all redirect URIs are https addresses of one host"),
+        }
+    }
+
     fn own_jwks(&self) -> Option<&Value> {
         self.jwks.as_ref().filter(|jwks| !jwks.is_null())
     }
@@ -154,9 +186,6 @@ impl Metadata {
     fn check(&self) -> Result<(), RegistrationError> {
         if said(self.software_statement.as_ref()).is_some() {
             return invalid("software_statement", "statements are not read here: send the metadata by itself");
-        }
-        if said(self.subject_type.as_ref()).is_some_and(|kind| kind != "public") {
-            return invalid("subject_type", "only public is served");
         }
         for (field, uri) in [("logo_uri", &self.logo_uri), ("sector_identifier_uri", &self.sector_identifier_uri)] {
             if said(uri.as_ref()).is_some_and(|uri| !uris::is_page(uri)) {

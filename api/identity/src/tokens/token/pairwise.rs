@@ -1,0 +1,51 @@
+//! Pairwise subjects (OpenID Connect Core §8.1): the clients of a sector know a person by an id that no other client knows.
+//!
+//! That id is the person's own, enciphered under a key of the realm and the sector. So nothing is stored for it, and a token that
+//! names its sector can be read back.
+
+use aws_lc_rs::cipher::{AES_256, DecryptingKey, DecryptionContext, EncryptingKey, UnboundCipherKey};
+use aws_lc_rs::error::Unspecified;
+use aws_lc_rs::hmac;
+use raft_store_core::{Abort, Read};
+use serde_json::{Map, Value};
+
+use crate::ids::{RealmId, UserId};
+use crate::realm::secrets::client_secret_key;
+
+/// The claim of a token whose `sub` is pairwise.
+pub(super) const SECTOR: &str = "sector";
+/// Separates this use of the realm's key from any other.
+const PURPOSE: &str = "woad pairwise subject v1";
+
+/// Runs an id through the cipher. It is one block, so that there is no mode to choose.
+fn through(
+    read: &impl Read,
+    (realm, sector): (&RealmId, &str),
+    mut id: UserId,
+    cipher: fn(UnboundCipherKey, &mut [u8]) -> Result<(), Unspecified>,
+) -> Result<UserId, Abort> {
+    if !sector.is_empty() {
+        let root = hmac::Key::new(hmac::HMAC_SHA256, &client_secret_key(read, realm)?);
+        let key = hmac::sign(&root, format!("{PURPOSE}\0{sector}").as_bytes());
+        let done = UnboundCipherKey::new(&AES_256, key.as_ref()).and_then(|key| cipher(key, &mut id.0));
+        done.map_err(|_| Abort::corrupt("key of a sector"))?;
+    }
+    Ok(id)
+}
+
+/// What the clients of a sector call a person; without a sector, their own id.
+pub(crate) fn subject(read: &impl Read, realm: &RealmId, sector: &str, user: UserId) -> Result<UserId, Abort> {
+    through(read, (realm, sector), user, |key, block| EncryptingKey::ecb(key)?.encrypt(block).map(drop))
+}
+
+/// The person whom the clients of a sector call so.
+pub(crate) fn person(read: &impl Read, realm: &RealmId, sector: &str, subject: UserId) -> Result<UserId, Abort> {
+    through(read, (realm, sector), subject, |key, block| {
+        DecryptingKey::ecb(key)?.decrypt(block, DecryptionContext::None).map(drop)
+    })
+}
+
+/// The sector that a token's claims name; empty: none.
+pub(super) fn sector_in(claims: &Map<String, Value>) -> &str {
+    claims.get(SECTOR).and_then(Value::as_str).unwrap_or_default()
+}
