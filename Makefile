@@ -69,6 +69,7 @@ verify-steps:
 	@$(STEP) 'format' cargo fmt --all --check
 	@$(STEP) 'tests of the scripts' bash -euc 'python3 scripts/arrows.py --self-test; python3 scripts/supply_chain.py --self-test; python3 scripts/mutants.py --self-test; python3 scripts/performance.py --self-test; python3 scripts/slowest.py --self-test; python3 scripts/dashboard.py --check'
 	@$(STEP) 'crate arrows and file lengths' python3 scripts/arrows.py
+	@$(STEP) 'tests that pages name' python3 scripts/named_tests.py
 	@$(STEP) 'supply chain' python3 scripts/supply_chain.py
 	@$(STEP) 'Python files' scripts/python_checks.sh
 	@$(STEP) 'exposure of the systemd unit' bash -euc '! command -v systemd-analyze >/dev/null || \

@@ -22,7 +22,7 @@ class Browser:
         self.session.verify = authority
         self.session.headers["connection"] = "close"
         self.requests: list[tuple[str, str, int]] = []
-        # Of a second factor that it was asked to add. They stand in for its codes, of which there is one each half minute.
+        # Of a second factor that it was asked to add. They stand in for the app, which has one code each half minute.
         self.recovery_codes: list[str] = []
 
     def go(self, url: str, stop: str | None = None, user: str | None = None, password: str | None = None) -> Any:  # noqa: ANN401

@@ -21,6 +21,7 @@ const thief = { DPoP: client.getDPoPHandle(config, await client.randomDPoPKeyPai
 const verifier = client.randomPKCECodeVerifier();
 // It comes back whole, as text, although it stands in a page.
 const state = `"><script>alert('${client.randomState()}')</script>`;
+const nonce = client.randomNonce().padEnd(64, 'n');
 const signed = await client.buildAuthorizationUrlWithJAR(
   config,
   {
@@ -30,6 +31,7 @@ const signed = await client.buildAuthorizationUrlWithJAR(
     code_challenge_method: 'S256',
     response_mode: 'form_post',
     state,
+    nonce,
   },
   key,
 );
@@ -40,7 +42,7 @@ const again = await new Browser(fetch).go(start);
 ensure(again.status === 400, `the pushed request opens again: ${again.url} ${again.status}`);
 
 const answer = new Request(back.url, { method: 'POST', body: back.posted });
-const checks = { pkceCodeVerifier: verifier, expectedState: state, idTokenExpected: true };
+const checks = { pkceCodeVerifier: verifier, expectedState: state, expectedNonce: nonce, idTokenExpected: true };
 const tokens = await client.authorizationCodeGrant(config, answer, checks, undefined, options);
 ensure(tokens.token_type === 'dpop', `a token of type ${tokens.token_type}`);
 const { sub } = tokens.claims();

@@ -66,6 +66,9 @@ pub(super) struct FieldArgs {
     #[arg(long = "contact", value_name = "MAIL")]
     #[serde(serialize_with = "repeated")]
     contacts: Vec<String>,
+    /// S256: it has to use PKCE, as a client without a secret always has.
+    #[arg(long = "pkce", value_name = "METHOD")]
+    code_challenge_method: Option<String>,
     /// What signs its ID tokens: RS256, which every program expects that asked for nothing else, or ES256, PS256, HS256 (by its
     /// secret), the longer ones of these, or EdDSA.
     #[arg(long = "id-token-alg", value_name = "ALG")]
