@@ -94,8 +94,8 @@ fn prove_once(tx: &mut Tx<'_>, call: &ClientCall) -> Result<Result<Proved, NoCli
     Ok(possession.map(|possession| (realm, client.holding(possession))).map_err(NoClient::from))
 }
 
-/// Whether what the call has presented is used up by this answer. A proof is only where it gave something: anybody can send one in the
-/// name of a public client.
+/// Whether this answer uses up what the call has presented. An assertion always is. A proof of a key is used up only if the request
+/// succeeds: otherwise anybody could cause writes by sending proofs in the name of a public client.
 fn uses_up<T, E>(call: &ClientCall, answer: &Result<T, E>) -> bool {
     call.credentials.work_once() || (call.works_once() && answer.is_ok())
 }

@@ -218,7 +218,7 @@ impl ClientBody {
             approved_for_everybody: self.approved_for_everybody,
             require_second_factor: self.require_second_factor,
             backchannel_logout_uri: self.backchannel_logout_uri,
-            // An owner could choose another client's, and learn what that calls people.
+            // Not for owners: with another client's sector, theirs would learn the ids that that client has for people.
             pairwise_sector: None,
             tls_client_certificate_bound_access_tokens: self.tls_client_certificate_bound_access_tokens,
             dpop_bound_access_tokens: self.dpop_bound_access_tokens,

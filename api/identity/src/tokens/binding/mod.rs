@@ -43,7 +43,7 @@ impl Confirmation {
     }
 }
 
-/// A client's tokens have to be bound, and its request lacks what to.
+/// A client's tokens have to be bound, and its request has no key or certificate to bind them to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unbound {
     /// See [`Confirmation::Key`].
@@ -89,7 +89,7 @@ impl Possession {
     }
 
     /// What the tokens of this client are bound to. Any client may send a proof; a certificate binds only where the client's record
-    /// says so, since many use theirs to get a token for others.
+    /// says so, since many clients get a token with their certificate and hand it to programs that don't have it.
     pub(crate) fn binds(&self, client: &Client) -> Result<Option<Confirmation>, Unbound> {
         match (&self.key, &self.certificate) {
             (Some(key), _) => Ok(Some(Confirmation::Key(key.clone()))),
