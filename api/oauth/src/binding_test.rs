@@ -252,3 +252,11 @@ async fn a_token_that_is_bound_to_a_certificate_counts_only_on_a_connection_with
         assert_eq!(world.userinfo(token).await.error(), (401, "invalid_token".to_owned()));
     }
 }
+
+#[tokio::test]
+async fn a_proof_of_any_key_does_not_stand_in_for_a_required_certificate() {
+    let world = World::with_people();
+    world.change("reader", json!({"tls_client_certificate_bound_access_tokens": true}));
+    let answer = world.proving("/token", "reader", GRANT, &[&Key::new().proof()]).await;
+    assert_eq!(answer.error(), (400, "invalid_request".to_owned()), "{}", answer.text);
+}

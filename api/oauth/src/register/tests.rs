@@ -371,3 +371,21 @@ async fn registrations_are_counted() {
         assert!(text.contains(&format!(r#"woad_client_registrations_total{{outcome="{outcome}"}} 1"#)), "{text}");
     }
 }
+
+#[tokio::test]
+async fn a_registration_token_does_not_undo_what_is_required_of_a_client() {
+    let world = World::open_to(Registrants::Anyone);
+    let required = ["require_pushed_authorization_requests", "dpop_bound_access_tokens"];
+    let mut metadata = public(&["https://app.example/cb"]);
+    for name in required {
+        metadata[name] = true.into();
+    }
+    let made = world.registered(&metadata).await;
+    let bearer = format!("Bearer {}", made["registration_access_token"].as_str().unwrap());
+    let path = format!("{PATH}/{}", made["client_id"].as_str().unwrap());
+    metadata["client_id"] = made["client_id"].clone();
+    metadata[required[0]] = false.into();
+    metadata.as_object_mut().unwrap().remove(required[1]);
+    let saved = world.call("PUT", &path, &[JSON, (AUTHORIZATION.as_str(), &bearer)], &metadata.to_string()).await;
+    assert_eq!(required.map(|name| saved.json()[name].clone()), [true, true], "{}", saved.text);
+}

@@ -88,15 +88,17 @@ impl Possession {
         [&self.key, &self.certificate].into_iter().flatten().any(|own| own == thumbprint)
     }
 
-    /// What the tokens of this client are bound to. Any client may send a proof; a certificate binds only where the client's record
-    /// says so, since many clients get a token with their certificate and hand it to programs that don't have it.
+    /// What the tokens of this client are bound to. Any client may send a proof, but not in place of a required certificate.
+    /// A certificate binds only where the client's record says so,
+    /// since many clients get a token with their certificate and hand it to programs that don't have it.
     pub(crate) fn binds(&self, client: &Client) -> Result<Option<Confirmation>, Unbound> {
-        match (&self.key, &self.certificate) {
-            (Some(key), _) => Ok(Some(Confirmation::Key(key.clone()))),
-            _ if client.dpop_bound_access_tokens => Err(Unbound::Key),
-            _ if !client.tls_client_certificate_bound_access_tokens => Ok(None),
-            (None, Some(certificate)) => Ok(Some(Confirmation::Certificate(certificate.clone()))),
-            (None, None) => Err(Unbound::Certificate),
+        let key = self.key.clone().map(Confirmation::Key);
+        if client.dpop_bound_access_tokens {
+            key.ok_or(Unbound::Key).map(Some)
+        } else if client.tls_client_certificate_bound_access_tokens {
+            self.certificate.clone().map(Confirmation::Certificate).ok_or(Unbound::Certificate).map(Some)
+        } else {
+            Ok(key)
         }
     }
 }

@@ -101,8 +101,9 @@ impl Metadata {
         };
         let text = |text: &Option<String>| Some(text.clone().unwrap_or_default());
         let list = |list: &Option<Vec<String>>| Some(list.clone().unwrap_or_default());
-        // Nodes of 0.2 ignore these, and so do all until the upgrade is finalised.
-        let switch = |asked: Option<bool>| Some(level >= Level::PEOPLE && asked.unwrap_or_default());
+        // A client can only switch these on: an operator may have required them, and a stolen registration access token must not
+        // undo that. Nodes of 0.2 ignore them, and so do all until the upgrade is finalised.
+        let switch = |asked: Option<bool>| asked.filter(|asked| *asked && level >= Level::PEOPLE);
         let names = |grants: &[GrantType]| grants.iter().map(|grant| grant.name().to_owned()).collect();
         let jwks = self.own_jwks().filter(|_| said(self.jwk.as_ref()).is_none()).map(Value::to_string);
         let patch = ClientPatch {
