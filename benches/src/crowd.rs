@@ -2,9 +2,10 @@
 //! two hundred people send their passwords there at once.
 
 use std::cell::Cell;
+use std::thread;
 use std::time::{Duration, Instant};
 
-use anyhow::ensure;
+use anyhow::{anyhow, ensure};
 use bytes::Bytes;
 use futures::future::try_join_all;
 use http::StatusCode;
@@ -13,7 +14,7 @@ use woad_tests::Person;
 
 use crate::introspection::token_of_client;
 use crate::limit::{Meter, Waits};
-use crate::load::{self, Ask, Call, Rate, Work};
+use crate::load::{self, Ask, Call, Work};
 use crate::report::{Report, Row, micros};
 use crate::sign_in::login_forms;
 use crate::world::{Cluster, send_token};
@@ -63,6 +64,18 @@ async fn sign_in(call: &Call, number: usize, ask: &Ask, refused: &Cell<usize>) -
     }
 }
 
+/// Signs all in, and says how long it took and how often one was refused. It has a thread of its own: the crowd's browsers are not on
+/// the machine of whoever waits for an introspection.
+fn sign_all_in(crowd: Call, logins: Vec<Ask>) -> thread::JoinHandle<anyhow::Result<(Duration, usize)>> {
+    thread::spawn(move || {
+        tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(async {
+            let (refused, start) = (Cell::new(0), Instant::now());
+            try_join_all(logins.iter().enumerate().map(|(number, ask)| sign_in(&crowd, number, ask, &refused))).await?;
+            Ok((start.elapsed(), refused.get()))
+        })
+    })
+}
+
 /// The row.
 pub(crate) async fn run(cluster: &Cluster, people: &[Person], report: &mut Report) -> anyhow::Result<()> {
     let [follower, _] = cluster.followers()?;
@@ -76,16 +89,11 @@ pub(crate) async fn run(cluster: &Cluster, people: &[Person], report: &mut Repor
     let (cookies, forms) = login_forms(cluster, follower, people).await?;
     let crowd = cluster.call(follower)?.with(COOKIE, &cookies)?.apart();
     let logins: Vec<Ask> = forms.into_iter().cycle().take(CROWD).map(|form| Ask::post("/login", form)).collect();
-    let (over, refused, start, meter) = (Cell::new(false), Cell::new(0), Instant::now(), Meter::start());
-    let signing_in = async {
-        let each = logins.iter().enumerate().map(|(number, ask)| sign_in(&crowd, number, ask, &refused));
-        let done = try_join_all(each).await;
-        over.set(true);
-        done.map(|_| start.elapsed())
-    };
-    let beside = Until { ask: &ask, over: &|| over.get() };
-    let (took, beside) = futures::join!(signing_in, load::run(&calm, CLIENTS, &beside));
-    let (took, beside, used): (_, Rate, _) = (took?, beside?, meter.stop());
+    let meter = Meter::start();
+    let signing_in = sign_all_in(crowd, logins);
+    let beside = load::run(&calm, CLIENTS, &Until { ask: &ask, over: &|| signing_in.is_finished() }).await?;
+    let used = meter.stop();
+    let (took, refused) = signing_in.join().map_err(|_| anyhow!("the crowd's thread broke off"))??;
 
     let name =
         format!("introspection, {CLIENTS} clients with pauses, while {CROWD} people sign in, the same follower: p99");
@@ -97,7 +105,7 @@ pub(crate) async fn run(cluster: &Cluster, people: &[Person], report: &mut Repor
             alone.per_second,
             quiet.limit(Waits::Turn),
             took.as_secs_f64(),
-            refused.get(),
+            refused,
         )),
     );
     Ok(())

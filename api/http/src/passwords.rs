@@ -1,10 +1,12 @@
 //! Password hashing on a bounded pool: so many at once, so many waiting, and no more.
 //!
 //! A hash takes tens of milliseconds of a core and 19 MiB. Without a bound a crowd of sign-ins would take the node's
-//! memory and its other requests with it.
+//! memory and its other requests with it. Sign-ins wait for their [`Turn`] before their first transaction, so that a crowd's
+//! transactions come at the pace of the hashes, and whoever is sent away has cost nothing.
 
 use std::num::NonZeroUsize;
 use std::sync::Arc;
+use std::time::Duration;
 
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore, TryAcquireError};
@@ -18,6 +20,10 @@ use crate::metrics::{HashOutcome, Metrics};
 const DEFAULT_THREADS: NonZeroUsize = NonZeroUsize::MIN.saturating_add(1);
 /// Requests that may wait, where nobody says otherwise: a second or two of work for the default threads.
 pub const DEFAULT_QUEUE: usize = 64;
+/// How long a sign-in waits for its turn. Without a quorum those ahead of it take their whole deadline each.
+const LONGEST_WAIT: Duration = Duration::from_secs(15);
+/// How much less the system prefers a hash to other work (`nice`). On a full processor a hash still gets a tenth of it.
+const NICENESS: i32 = 10;
 
 /// Why a password was not hashed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -39,6 +45,13 @@ impl From<PoolError> for Unavailable {
     }
 }
 
+/// A sign-in's turn to be counted and hashed; it ends when this is dropped.
+#[derive(Debug)]
+pub struct Turn {
+    _in_line: OwnedSemaphorePermit,
+    _admitted: OwnedSemaphorePermit,
+}
+
 /// A handle on the pool. Cheap to clone.
 #[derive(Clone)]
 pub struct PasswordPool {
@@ -46,6 +59,10 @@ pub struct PasswordPool {
     threads: Arc<Semaphore>,
     /// A permit for each request that waits or is being computed.
     places: Arc<Semaphore>,
+    /// A permit for each sign-in that has its turn: two for a thread, so that one is counted while the other is hashed.
+    turns: Arc<Semaphore>,
+    /// A permit for each sign-in that waits for its turn or has it.
+    line: Arc<Semaphore>,
     /// The memory of hashes that are not being computed: as many as were ever computed at once.
     idle: Arc<Mutex<Vec<HashMemory>>>,
     metrics: Metrics,
@@ -60,6 +77,8 @@ impl PasswordPool {
         Self {
             threads: Arc::new(Semaphore::new(threads)),
             places: Arc::new(Semaphore::new(places)),
+            turns: Arc::new(Semaphore::new(threads.saturating_mul(2).min(places))),
+            line: Arc::new(Semaphore::new(places)),
             idle: Arc::default(),
             metrics,
         }
@@ -70,6 +89,22 @@ impl PasswordPool {
     pub fn for_this_machine(metrics: Metrics) -> Self {
         let cores = std::thread::available_parallelism().unwrap_or(DEFAULT_THREADS);
         Self::new(cores.min(DEFAULT_THREADS), DEFAULT_QUEUE, metrics)
+    }
+
+    /// Waits until a sign-in may begin.
+    ///
+    /// # Errors
+    /// [`PoolError::Full`] when too many wait, or it has waited too long.
+    pub async fn turn(&self) -> Result<Turn, PoolError> {
+        let Ok(in_line) = Arc::clone(&self.line).try_acquire_owned() else {
+            return self.failed(HashOutcome::Refused, PoolError::Full);
+        };
+        let _waiting = self.metrics.hash_waits();
+        match tokio::time::timeout(LONGEST_WAIT, Arc::clone(&self.turns).acquire_owned()).await {
+            Ok(Ok(admitted)) => Ok(Turn { _in_line: in_line, _admitted: admitted }),
+            Ok(Err(_)) => self.failed(HashOutcome::Failed, PoolError::Broken),
+            Err(_) => self.failed(HashOutcome::Refused, PoolError::Full),
+        }
     }
 
     /// Hashes a new password with a fresh salt.
@@ -112,17 +147,17 @@ impl PasswordPool {
         let done = tokio::task::spawn_blocking(move || {
             // A panic loses the memory that it worked in; then new memory is made.
             let mut memory = idle.lock().pop().unwrap_or_default();
-            let out = work(&mut memory);
+            let out = in_background(|| work(&mut memory))?;
             idle.lock().push(memory);
             drop(held);
-            out
+            Some(out)
         });
         match done.await {
-            Ok(out) => {
+            Ok(Some(out)) => {
                 self.metrics.hashed(HashOutcome::Computed);
                 Ok(out)
             }
-            Err(_) => self.failed(HashOutcome::Failed, PoolError::Broken),
+            Ok(None) | Err(_) => self.failed(HashOutcome::Failed, PoolError::Broken),
         }
     }
 
@@ -132,10 +167,22 @@ impl PasswordPool {
     }
 }
 
+/// Does work in a thread that gives way to others; `None`: it broke off. The thread is its own, because a priority can't be raised
+/// again without privileges.
+fn in_background<T: Send>(work: impl FnOnce() -> T + Send) -> Option<T> {
+    std::thread::scope(|scope| {
+        let thread = std::thread::Builder::new().name("password".to_owned()).spawn_scoped(scope, || {
+            // On Linux this concerns the calling thread alone. If it fails, the hash is only less polite.
+            let _ = rustix::process::nice(NICENESS);
+            work()
+        });
+        thread.ok()?.join().ok()
+    })
+}
+
 #[cfg(test)]
 mod tests {
     use std::sync::atomic::{AtomicUsize, Ordering};
-    use std::time::Duration;
 
     use prometheus::Registry;
 
@@ -246,6 +293,24 @@ mod tests {
             tokio::task::yield_now().await;
         }
         assert_eq!(pool.places.available_permits(), 2);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn sign_ins_take_turns_and_do_not_wait_for_ever() {
+        let pool = pool(1, 2, &Registry::new());
+        let (first, _second) = (pool.turn().await.unwrap(), pool.turn().await.unwrap());
+        let (third, fourth) = tokio::join!(biased; pool.turn(), pool.turn());
+        assert_eq!((third.err(), fourth.err()), (Some(PoolError::Full), Some(PoolError::Full)));
+        let (third, ()) = tokio::join!(biased; pool.turn(), async { drop(first) });
+        assert!(third.is_ok());
+    }
+
+    #[tokio::test]
+    async fn a_hash_gives_way_to_other_work() {
+        let own = || rustix::process::getpriority_process(None).unwrap();
+        let before = own();
+        assert_eq!(pool(1, 0, &Registry::new()).run(move |_| own()).await, Ok((before + NICENESS).min(19)));
+        assert_eq!(own(), before);
     }
 
     #[tokio::test]
