@@ -32,8 +32,8 @@ pub enum FetchError {
         /// What that is for.
         place: Place,
     },
-    /// Another port than 443.
-    #[error("{host} is to be asked at port {port}, and only 443 is allowed; `outgoing.allow` can name its network")]
+    /// Another port than the protocol's usual one.
+    #[error("{host} is to be asked at port {port}, which is not the usual one; `outgoing.allow` can name its network")]
     Port {
         /// The host.
         host: String,

@@ -20,6 +20,7 @@ use tokio_rustls::client::TlsStream;
 use url::Url;
 
 use crate::error::FetchError;
+use crate::trust::Trust;
 
 /// How long one of several addresses may take to answer.
 const CONNECT: Duration = Duration::from_secs(2);
@@ -27,6 +28,8 @@ const CONNECT: Duration = Duration::from_secs(2);
 /// What came back.
 #[derive(Clone, Debug)]
 pub struct Answer {
+    /// Its status.
+    pub status: StatusCode,
     /// Its headers.
     pub headers: HeaderMap,
     /// Its body, whole.
@@ -43,6 +46,7 @@ pub(crate) struct Asked<'a> {
     pub(crate) longest: Option<usize>,
     /// Which answers are no failures.
     pub(crate) succeeds: fn(StatusCode) -> bool,
+    pub(crate) trust: Trust<'a>,
 }
 
 /// A connection to the first address that answers.
@@ -60,7 +64,7 @@ pub(crate) async fn connect(addresses: &[SocketAddr]) -> Result<TcpStream, io::E
 
 /// Sends a request, and reads the answer to its end if somebody wants it.
 pub(crate) async fn ask(stream: TlsStream<TcpStream>, asked: Asked<'_>) -> Result<Answer, FetchError> {
-    let Asked { method, url, headers, body, longest, succeeds } = asked;
+    let Asked { method, url, headers, body, longest, succeeds, .. } = asked;
     let (mut sender, connection) = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await?;
     let path = url.query().map_or_else(|| url.path().to_owned(), |query| format!("{}?{query}", url.path()));
     let mut request = Request::new(Full::new(body));
@@ -76,7 +80,9 @@ pub(crate) async fn ask(stream: TlsStream<TcpStream>, asked: Asked<'_>) -> Resul
             return Err(FetchError::Status(answer.status()));
         }
         let (parts, body) = answer.into_parts();
-        let Some(longest) = longest else { return Ok(Answer { headers: parts.headers, body: Bytes::new() }) };
+        let Some(longest) = longest else {
+            return Ok(Answer { status: parts.status, headers: parts.headers, body: Bytes::new() });
+        };
         let body = Limited::new(body, longest).collect().await.map_err(|error| {
             if error.is::<LengthLimitError>() {
                 return FetchError::TooLarge(longest / 1024);
@@ -85,7 +91,7 @@ pub(crate) async fn ask(stream: TlsStream<TcpStream>, asked: Asked<'_>) -> Resul
                 .downcast::<hyper::Error>()
                 .map_or_else(|other| io::Error::other(other).into(), |error| (*error).into())
         })?;
-        Ok(Answer { headers: parts.headers, body: body.to_bytes() })
+        Ok(Answer { status: parts.status, headers: parts.headers, body: body.to_bytes() })
     };
     tokio::pin!(answer, connection);
     // The connection lives as long as the answer is being read.

@@ -10,7 +10,7 @@ use http::header::ACCEPT;
 use http::{HeaderMap, HeaderValue, Method, StatusCode};
 use rustls::ClientConfig;
 use rustls_pki_types::ServerName;
-use tokio::net::lookup_host;
+use tokio::net::{TcpStream, lookup_host};
 use tokio::sync::{OnceCell, Semaphore};
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
@@ -21,11 +21,28 @@ use crate::address::place;
 use crate::error::FetchError;
 use crate::exchange::{Answer, Asked, ask, client_config, connect};
 use crate::slots::{Purpose, Slots};
+use crate::trust::Trust;
 
 /// Names that are looked up at once. Servers that answer for names can be silent, too.
 const LOOK_UPS: usize = 64;
 /// The port that servers on the internet are asked at.
 const HTTPS: u16 = 443;
+
+/// A request of any kind.
+pub struct Call<'a> {
+    /// Its method.
+    pub method: Method,
+    /// Its https address.
+    pub url: &'a str,
+    /// Its headers.
+    pub headers: HeaderMap,
+    /// Its body.
+    pub body: Bytes,
+    /// Bytes of the answer, at most.
+    pub longest: usize,
+    /// Which certificates count, and which is shown.
+    pub trust: Trust<'a>,
+}
 
 /// Sends requests to servers that others name. Cheap to share.
 pub struct Outgoing {
@@ -53,8 +70,41 @@ impl Outgoing {
         let url = Url::parse(url).map_err(|_| FetchError::Address)?;
         let headers = HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/json, */*;q=0.5"))]);
         let (longest, succeeds) = (Some(longest), |status: StatusCode| status == StatusCode::OK);
-        self.send(purpose, Asked { method: Method::GET, url: &url, headers, body: Bytes::new(), longest, succeeds })
-            .await
+        let (method, body, trust) = (Method::GET, Bytes::new(), Trust::default());
+        self.send(purpose, Asked { method, url: &url, headers, body, longest, succeeds, trust }).await
+    }
+
+    /// Sends a request and reads its answer, whatever its status.
+    ///
+    /// # Errors
+    /// See [`FetchError`].
+    pub async fn call(&self, purpose: Purpose, call: Call<'_>) -> Result<Answer, FetchError> {
+        let Call { method, url, headers, body, longest, trust } = call;
+        let (url, longest) = (Url::parse(url).map_err(|_| FetchError::Address)?, Some(longest));
+        self.send(purpose, Asked { method, url: &url, headers, body, longest, succeeds: |_| true, trust }).await
+    }
+
+    /// A connection for another protocol than https, whose servers on the internet are asked at these ports. The caller limits
+    /// how long it takes, and how many there are.
+    ///
+    /// # Errors
+    /// See [`FetchError`].
+    pub async fn connect(&self, host: &str, port: u16, usual: &[u16]) -> Result<TcpStream, FetchError> {
+        let host = Host::parse(host).map_err(|_| FetchError::Address)?;
+        let host = match &host {
+            Host::Domain(name) => Host::Domain(name.as_str()),
+            Host::Ipv4(address) => Host::Ipv4(*address),
+            Host::Ipv6(address) => Host::Ipv6(*address),
+        };
+        Ok(connect(&self.admitted(&host, port, usual).await?).await?)
+    }
+
+    /// How TLS is spoken to a server.
+    ///
+    /// # Errors
+    /// When a certificate or a key can't be read.
+    pub async fn tls(&self, trust: Trust<'_>) -> Result<Arc<ClientConfig>, FetchError> {
+        trust.over(self.tls.get_or_try_init(|| client_config(self.authorities.clone())).await?)
     }
 
     /// Posts a body. Of the answer only the status counts: a server that says that it has what was sent, and then breaks off or
@@ -66,7 +116,8 @@ impl Outgoing {
     pub async fn post(&self, purpose: Purpose, url: &str, headers: HeaderMap, body: Bytes) -> Result<(), FetchError> {
         let url = Url::parse(url).map_err(|_| FetchError::Address)?;
         let succeeds = |status: StatusCode| status.is_success();
-        let asked = Asked { method: Method::POST, url: &url, headers, body, longest: None, succeeds };
+        let asked =
+            Asked { method: Method::POST, url: &url, headers, body, longest: None, succeeds, trust: Trust::default() };
         self.send(purpose, asked).await.map(drop)
     }
 
@@ -81,7 +132,7 @@ impl Outgoing {
         let bare = url.username().is_empty() && url.password().is_none();
         let host = url.host().filter(|_| bare && url.scheme() == "https").ok_or(FetchError::Address)?;
         let port = url.port().unwrap_or(HTTPS);
-        let addresses = self.admitted(&host, port).await?;
+        let addresses = self.admitted(&host, port, &[HTTPS]).await?;
         let _slot = self.slots.take(purpose, &addresses).await?;
         let stream = connect(&addresses).await?;
         let name = match &host {
@@ -89,13 +140,12 @@ impl Outgoing {
             Host::Ipv4(address) => ServerName::from(IpAddr::from(*address)),
             Host::Ipv6(address) => ServerName::from(IpAddr::from(*address)),
         };
-        let tls = self.tls.get_or_try_init(|| client_config(self.authorities.clone())).await?;
-        let stream = TlsConnector::from(Arc::clone(tls)).connect(name, stream).await?;
+        let stream = TlsConnector::from(self.tls(asked.trust).await?).connect(name, stream).await?;
         ask(stream, asked).await
     }
 
     /// The addresses of a host that may be reached. The name is not looked up again.
-    async fn admitted(&self, host: &Host<&str>, port: u16) -> Result<Vec<SocketAddr>, FetchError> {
+    async fn admitted(&self, host: &Host<&str>, port: u16, usual: &[u16]) -> Result<Vec<SocketAddr>, FetchError> {
         let found: Vec<SocketAddr> = match host {
             Host::Ipv4(address) => vec![(*address, port).into()],
             Host::Ipv6(address) => vec![(*address, port).into()],
@@ -109,7 +159,7 @@ impl Outgoing {
         let mut refused = None;
         let mut admitted = Vec::new();
         for socket in found {
-            match self.judge(host, socket) {
+            match self.judge(host, socket, usual) {
                 Ok(()) => admitted.push(socket),
                 Err(error) => refused = refused.or(Some(error)),
             }
@@ -120,14 +170,14 @@ impl Outgoing {
         }
     }
 
-    fn judge(&self, host: &Host<&str>, socket: SocketAddr) -> Result<(), FetchError> {
+    fn judge(&self, host: &Host<&str>, socket: SocketAddr, usual: &[u16]) -> Result<(), FetchError> {
         let (address, port) = (socket.ip(), socket.port());
         if self.allowed.iter().any(|network| network.contains(address)) {
             return Ok(());
         }
         match place(address) {
             Some(place) => Err(FetchError::Denied { host: host.to_string(), address, place }),
-            None if port != HTTPS => Err(FetchError::Port { host: host.to_string(), port }),
+            None if !usual.contains(&port) => Err(FetchError::Port { host: host.to_string(), port }),
             None => Ok(()),
         }
     }

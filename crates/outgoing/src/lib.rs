@@ -14,6 +14,7 @@ mod exchange;
 mod fetch;
 mod mail;
 mod slots;
+mod trust;
 mod webhook;
 
 #[cfg(test)]
@@ -26,7 +27,8 @@ mod test_server;
 pub use address::{Place, place};
 pub use error::FetchError;
 pub use exchange::Answer;
-pub use fetch::Outgoing;
+pub use fetch::{Call, Outgoing};
 pub use mail::{Letter, MailFault, MailServer, MailSettings, Offered, Security, WrongSettings};
 pub use slots::Purpose;
+pub use trust::Trust;
 pub use webhook::signature;

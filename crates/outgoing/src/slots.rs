@@ -17,11 +17,13 @@ pub enum Purpose {
     ClientKeys,
     /// Events for other systems.
     Webhooks,
+    /// Providers at which people sign in, and services that tell their groups.
+    IdentityManagers,
 }
 
 impl Purpose {
     /// All of them.
-    pub const ALL: [Self; 2] = [Self::ClientKeys, Self::Webhooks];
+    pub const ALL: [Self; 3] = [Self::ClientKeys, Self::Webhooks, Self::IdentityManagers];
 
     /// Requests that may be under way at once.
     #[must_use]
@@ -29,13 +31,18 @@ impl Purpose {
         match self {
             Self::ClientKeys => 8,
             Self::Webhooks => 16,
+            Self::IdentityManagers => 32,
         }
     }
 
     /// Of these, to one server: whoever names servers that never answer must not keep the places that others need.
     #[must_use]
     pub const fn places_of_server(self) -> usize {
-        2
+        match self {
+            Self::ClientKeys | Self::Webhooks => 2,
+            // Administrators name them, and everybody's sign-in may go through one.
+            Self::IdentityManagers => 16,
+        }
     }
 
     /// How long a request may take, from the look-up of the name to the last byte.
@@ -43,7 +50,7 @@ impl Purpose {
     pub const fn longest(self) -> Duration {
         match self {
             // Somebody waits for it.
-            Self::ClientKeys => Duration::from_secs(5),
+            Self::ClientKeys | Self::IdentityManagers => Duration::from_secs(5),
             // As long as the Standard Webhooks specification gives receivers.
             Self::Webhooks => Duration::from_secs(15),
         }
@@ -52,7 +59,7 @@ impl Purpose {
 
 /// See the module's documentation.
 pub(crate) struct Slots {
-    purposes: [Arc<Semaphore>; 2],
+    purposes: [Arc<Semaphore>; 3],
     /// Of each server that is being asked. Names cost nothing, so servers are told apart by their address.
     servers: Mutex<HashMap<(Purpose, Source), Arc<Semaphore>>>,
 }
@@ -76,10 +83,11 @@ impl Slots {
         let server = addresses.first().map_or(Source::Local, |address| Source::of(address.ip()));
         // Closed only with the process.
         let server = self.of(purpose, server).acquire_owned().await.map_err(io::Error::other)?;
-        let [client_keys, webhooks] = &self.purposes;
+        let [client_keys, webhooks, identity_managers] = &self.purposes;
         let all = match purpose {
             Purpose::ClientKeys => client_keys,
             Purpose::Webhooks => webhooks,
+            Purpose::IdentityManagers => identity_managers,
         };
         let purpose = Arc::clone(all).acquire_owned().await.map_err(io::Error::other)?;
         Ok(Slot { _server: server, _purpose: purpose })
