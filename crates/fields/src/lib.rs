@@ -14,6 +14,7 @@
 //! [`CLIENT_FIELDS`], from which `woadctl` has its options and labels.
 
 mod client;
+pub mod idm;
 mod realm;
 
 pub use client::CLIENT_FIELDS;

@@ -198,6 +198,16 @@ macro_rules! realm_settings {
             #[stored(string, tag = "56", since = 3, limits = groups(20), right = Administer)]
             second_factor_groups: String = String::new(),
 
+            /// Whether only administrators sign in with a password that is kept here. Passwords that a directory checks go on.
+            #[shown(label = "passwords for administrators only", option = "passwords-for-administrators-only", value = Switch)]
+            #[stored(bool, tag = "57", since = 3, limits = any, right = Administer)]
+            passwords_for_administrators_only: bool = false,
+
+            /// Whether the sign-in page has a link in place of the form for passwords, where it has a provider's button.
+            #[shown(label = "password form hidden", option = "hide-password-form", value = Switch)]
+            #[stored(bool, tag = "58", since = 3, limits = any, right = Administer)]
+            hide_password_form: bool = false,
+
             /// After how many days an account ends for which somebody applied, or was invited; 0: never.
             #[shown(label = "days of a membership", option = "membership-days", value = Number)]
             // A hundred years: whoever means never should say so.

@@ -13,6 +13,7 @@ pub mod exchange;
 mod fields;
 pub mod group;
 pub mod group_request;
+pub mod idm;
 pub mod invitation;
 pub mod letter;
 pub mod lifecycle;

@@ -1,0 +1,143 @@
+//! What is known of products and services, so that an administrator fills in only what is their own.
+
+use super::Kind::{self, Endpoint, Ldap, OAuth2, Oidc, Scim};
+use super::Setting;
+#[cfg_attr(not(test), expect(clippy::wildcard_imports, reason = "it names most of them"))]
+use super::settings::*;
+
+/// Settings to begin with. They are copied when an identity manager is made, so a change here concerns no existing one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Preset {
+    /// Its name in the API.
+    pub id: &'static str,
+    /// What the product is called.
+    pub title: &'static str,
+    /// How it is spoken to.
+    pub kind: Kind,
+    /// What it sets.
+    pub values: &'static [(&'static Setting, &'static str)],
+    /// What is left to fill in.
+    pub asks: &'static [&'static Setting],
+}
+
+impl Preset {
+    /// What people read of an identity manager that is this very service; `None`: many run the product.
+    #[must_use]
+    pub fn name(&self) -> Option<&'static str> {
+        (self.kind.is_provider() && !self.asks.contains(&ISSUER)).then_some(self.title)
+    }
+}
+
+const OF_DIRECTORY: &[&Setting] = &[SERVERS, BIND_DN, BIND_PASSWORD, BASE, CERTIFICATE];
+const OF_CLIENT: &[&Setting] = &[CLIENT_ID, CLIENT_SECRET];
+const WITH_ISSUER: &[&Setting] = &[ISSUER, CLIENT_ID, CLIENT_SECRET];
+const DIRECTORY_PROFILE: &str =
+    "given_name=givenName\nfamily_name=sn\ndisplay_name=displayName\nemail=mail\nphone=telephoneNumber";
+
+const fn preset(
+    (id, title, kind): (&'static str, &'static str, Kind),
+    asks: &'static [&'static Setting],
+    values: &'static [(&'static Setting, &'static str)],
+) -> Preset {
+    Preset { id, title, kind, values, asks }
+}
+
+/// All presets.
+pub const PRESETS: &[Preset] = &[
+    preset(
+        ("active-directory", "Active Directory", Ldap),
+        OF_DIRECTORY,
+        &[
+            (FILTER, "(&(objectClass=user)(!(objectClass=computer))(!(isCriticalSystemObject=TRUE)))"),
+            (LOGIN_ATTRIBUTES, "sAMAccountName userPrincipalName mail"),
+            (GROUP_FILTER, "(objectClass=group)"),
+            (ACTIVE_DIRECTORY, "true"),
+            (CHANGED_ATTRIBUTE, "whenChanged"),
+            (ID_FROM, "objectGUID"),
+            (USER_NAME_FROM, "sAMAccountName"),
+            (PROFILE, DIRECTORY_PROFILE),
+            (TRUST_ADDRESSES, "true"),
+        ],
+    ),
+    preset(
+        ("openldap", "OpenLDAP", Ldap),
+        OF_DIRECTORY,
+        &[
+            (FILTER, "(objectClass=inetOrgPerson)"),
+            (LOGIN_ATTRIBUTES, "uid mail"),
+            (GROUP_FILTER, "(objectClass=groupOfNames)"),
+            (ID_FROM, "entryUUID"),
+            (USER_NAME_FROM, "uid"),
+            (PROFILE, DIRECTORY_PROFILE),
+            (TRUST_ADDRESSES, "true"),
+        ],
+    ),
+    preset(
+        ("microsoft", "Microsoft", Oidc),
+        &[TENANTS, CLIENT_ID, CLIENT_SECRET, SECRET_ENDS],
+        &[
+            (ISSUER, "https://login.microsoftonline.com/{tenantid}/v2.0"),
+            (CLIENT_AUTH, "post"),
+            (ID_FROM, "oid"),
+            (GROUPS_FROM, "groups"),
+            (NEWCOMERS, "create"),
+        ],
+    ),
+    preset(("okta", "Okta", Oidc), WITH_ISSUER, &[(GROUPS_FROM, "groups"), (NEWCOMERS, "create")]),
+    preset(("keycloak", "Keycloak", Oidc), WITH_ISSUER, &[(GROUPS_FROM, "groups"), (NEWCOMERS, "create")]),
+    preset(
+        ("cognito", "Amazon Cognito", Oidc),
+        WITH_ISSUER,
+        &[(GROUPS_FROM, "cognito:groups"), (USER_NAME_FROM, "cognito:username"), (NEWCOMERS, "create")],
+    ),
+    preset(
+        ("adfs", "AD FS", Oidc),
+        WITH_ISSUER,
+        &[(CLIENT_AUTH, "post"), (USER_NAME_FROM, "upn"), (GROUPS_FROM, "group"), (NEWCOMERS, "create")],
+    ),
+    preset(("google", "Google", Oidc), OF_CLIENT, &[(ISSUER, "https://accounts.google.com")]),
+    preset(
+        ("github", "GitHub", OAuth2),
+        OF_CLIENT,
+        &[
+            (ISSUER, "https://github.com/login/oauth"),
+            (CLIENT_AUTH, "post"),
+            (SCOPES, "read:user"),
+            (AUTHORIZATION_URL, "https://github.com/login/oauth/authorize"),
+            (TOKEN_URL, "https://github.com/login/oauth/access_token"),
+            (USERINFO_URL, "https://api.github.com/user"),
+            (ID_FROM, "id"),
+            (USER_NAME_FROM, "login"),
+            (PROFILE, "display_name=name\nemail=email"),
+        ],
+    ),
+    preset(("gitlab", "GitLab", Oidc), OF_CLIENT, &[(ISSUER, "https://gitlab.com")]),
+    preset(
+        ("apple", "Apple", Oidc),
+        &[CLIENT_ID, TEAM_ID, KEY_ID, PRIVATE_KEY],
+        &[(ISSUER, "https://appleid.apple.com"), (CLIENT_AUTH, "apple"), (SCOPES, "openid email"), (FORM_POST, "true")],
+    ),
+    preset(
+        ("orcid", "ORCID", Oidc),
+        OF_CLIENT,
+        &[(ISSUER, "https://orcid.org"), (CLIENT_AUTH, "post"), (SCOPES, "openid")],
+    ),
+    preset(("egi", "EGI Check-in", Oidc), OF_CLIENT, &[(ISSUER, "https://aai.egi.eu/auth/realms/egi")]),
+    preset(
+        ("cilogon", "CILogon", Oidc),
+        OF_CLIENT,
+        &[(ISSUER, "https://cilogon.org"), (SCOPES, "openid profile email org.cilogon.userinfo")],
+    ),
+    preset(("oidc", "OpenID Connect", Oidc), WITH_ISSUER, &[]),
+    preset(
+        ("oauth2", "OAuth 2", OAuth2),
+        &[ISSUER, AUTHORIZATION_URL, TOKEN_URL, USERINFO_URL, CLIENT_ID, CLIENT_SECRET, SCOPES, ID_FROM],
+        &[],
+    ),
+    preset(("scim", "SCIM", Scim), &[], &[(SCIM, "true")]),
+    preset(
+        ("endpoint", "HTTP", Endpoint),
+        &[ENDPOINT, ENDPOINT_USER, ENDPOINT_PASSWORD],
+        &[(ID_FROM, "id"), (USER_NAME_FROM, "userid"), (TRUST_ADDRESSES, "true")],
+    ),
+];
