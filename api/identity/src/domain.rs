@@ -7,7 +7,7 @@ use raft_store_core::{Abort, Tx};
 use serde_json::Value;
 
 use crate::access::{Allowed, Caller};
-use crate::ids::RealmId;
+use crate::ids::{ManagerId, RealmId};
 
 /// Finding people.
 pub mod user {
@@ -18,9 +18,10 @@ pub mod user {
     pub use crate::people::user::lookup::{
         by_certificate, by_email, by_identity, by_name, by_subject, get, has_ended, is_active, list,
     };
+    pub use crate::people::user::managed::{forget_password, of_manager, set_managed};
     pub use crate::people::user::prove_address::prove_address;
     pub use crate::signing_in::signin::last_login::last_login;
-    use crate::user::CertificateIdentity;
+    use crate::user::{CertificateIdentity, LinkedIdentity};
     use crate::{RealmId, UserId};
 
     /// Whether somebody has a password.
@@ -29,6 +30,14 @@ pub mod user {
     /// When storage fails.
     pub fn has_password(read: &impl Read, realm: &RealmId, id: UserId) -> Result<bool, Abort> {
         Ok(crate::password::stored(read, realm, id)?.is_some())
+    }
+
+    /// Whether an account at another provider was that of somebody who was erased.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn was_of_erased(read: &impl Read, realm: &RealmId, account: &LinkedIdentity) -> Result<bool, Abort> {
+        crate::erasure::is_identity_of_erased(read, realm, &account.identity())
     }
 
     /// Whether a certificate was that of somebody who was erased.
@@ -64,6 +73,12 @@ pub const fn proven<'a>(realm: &'a RealmId, caller: &'a Caller) -> Allowed<'a> {
 #[must_use]
 pub fn entrusted(caller: &Caller) -> Caller {
     caller.entrusted()
+}
+
+/// An identity manager, with every right, in what it was asked during this caller's request or job. The audit log names it.
+#[must_use]
+pub fn as_manager(caller: &Caller, manager: &ManagerId) -> Caller {
+    caller.as_manager(manager)
 }
 
 /// Writes an event into the realm's audit chain, as part of the transaction. `changes` must hold neither secrets nor names of

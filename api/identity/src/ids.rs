@@ -8,6 +8,8 @@ use raft_store_core::{Timestamp, key_newtype};
 pub const MAX_CLIENT_ID: usize = 256;
 /// Longest realm id: it begins every key.
 pub const MAX_REALM_ID: usize = 63;
+/// Longest id of an identity manager: it stands in addresses, and behind user names.
+pub const MAX_MANAGER_ID: usize = 32;
 /// Longest key id: it travels in every token's header.
 pub const MAX_KID: usize = 64;
 /// Longest name of a virtual organisation: it begins every FQAN, which has 255 characters at most.
@@ -97,6 +99,14 @@ id!(
         let label = |label: &str| label.starts_with(|c: char| c.is_ascii_lowercase()) && label.bytes().all(rest);
         text.len() <= MAX_VO_NAME && text.split('.').all(label)
     }
+);
+
+id!(
+    /// An identity manager: lower-case letters, digits and inner hyphens, at most [`MAX_MANAGER_ID`]. Not `local`, which stands for
+    /// the people who have none, and not `new`, which is a page.
+    ManagerId,
+    "id of an identity manager",
+    |text| text.len() <= MAX_MANAGER_ID && RealmId::parse(text).is_ok() && !matches!(text, "local" | "new")
 );
 
 impl Kid {
@@ -189,7 +199,7 @@ impl MessageId {
     }
 }
 
-key_newtype!(RealmId, ClientId, Kid, VoName, UserId, GroupId, MessageId, InvitationId, RequestId);
+key_newtype!(RealmId, ManagerId, ClientId, Kid, VoName, UserId, GroupId, MessageId, InvitationId, RequestId);
 
 #[cfg(test)]
 mod tests {

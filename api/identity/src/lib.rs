@@ -41,17 +41,17 @@ pub use access::{Caller, Who};
 pub use clients::client;
 pub use domain_error::{Class, DomainError, Refusal};
 pub use history::{audit, figures, outbox, refusal};
-pub use ids::{ClientId, GroupId, InvalidId, InvitationId, Kid, RealmId, RequestId, UserId, VoName};
+pub use ids::{ClientId, GroupId, InvalidId, InvitationId, Kid, ManagerId, RealmId, RequestId, UserId, VoName};
 pub use joining::{
     ending, erasure, group_request, invitation, last_use, letter_text, mail_count, mail_mark, registration, rules, uses,
 };
-pub use people::{group, obstacle, own_data, role, user, voms};
+pub use people::{group, idm, obstacle, own_data, role, user, voms};
 pub use realms::{realm, restore, settings};
 pub use signing_in::{backchannel, continuation, csrf, factor, link, logout, password, pending, session, signin};
 pub use tables::{late_indexes, tables};
 pub use tokens::{
-    audience, authorize, binding, code, consent, device, direct, discovery, exchange, grant, keys, policy, realm_scope,
-    refresh, scope, token,
+    audience, authorize, binding, code, consent, device, direct, discovery, exchange, grant, keys, policy, presented,
+    realm_scope, refresh, scope, token,
 };
 
 use history::event;

@@ -7,8 +7,9 @@ use crate::erasure::Search;
 use crate::ids::{RealmId, UserId};
 use crate::{
     audit, authorize, backchannel, client, code, consent, device, ending, erasure, exchange, factor, figures, group,
-    group_request, invitation, keys, last_use, letter_text, link, mail_count, outbox, password, pending, policy, realm,
-    realm_scope, refresh, refusal, registration, restore, role, rules, session, settings, signin, token, user, voms,
+    group_request, idm, invitation, keys, last_use, letter_text, link, mail_count, outbox, password, pending, policy,
+    realm, realm_scope, refresh, refusal, registration, restore, role, rules, session, settings, signin, token, user,
+    voms,
 };
 
 /// What a table holds of people, and what becomes of it when one of them is deleted.
@@ -135,6 +136,10 @@ tables! {
     161 SESSION_CLIENTS: backchannel::SessionClients => Ending,
     // With whom the client expects to sign in, for an hour at most.
     162 PUSHED_REQUESTS: authorize::PushedRequests => Passing,
+    163 IDENTITY_MANAGERS: idm::IdentityManagers => Nobody,
+    164 SCIM_KEYS: idm::ScimKeys => Nobody,
+    // With the names of some whom the last one left out, until the next.
+    165 SYNCHRONISATIONS: idm::Synchronisations => Passing,
 }
 
 /// Indexes that came to tables with records.
@@ -220,6 +225,8 @@ pub(crate) const REQUESTS_OF_ACCOUNT: SetId = SetId(137);
 pub(crate) const TEXTS_OF_REALM: SetId = SetId(134);
 pub(crate) const ERASED_WITH_MARK: SetId = SetId(154);
 pub(crate) const ERASED_OF_REALM: SetId = SetId(155);
+pub(crate) const MANAGERS_OF_REALM: SetId = SetId(163);
+pub(crate) const KEYS_OF_MANAGER: SetId = SetId(164);
 
 pub(crate) const REALM_NOT_BEFORE: MarkerId = MarkerId(100);
 pub(crate) const CLIENT_NOT_BEFORE: MarkerId = MarkerId(101);

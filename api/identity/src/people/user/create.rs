@@ -132,7 +132,9 @@ pub fn create(
         changes.insert("missing_groups".to_owned(), json!(missing));
     }
     allowed.record(tx, "user.create", &new.id.to_string(), changes)?;
-    group::join_default(tx, &realm.key, new.id, &groups, new.provenance, &allowed)?;
+    // An identity manager ends the memberships that it has given, and these are the realm's.
+    let by = if new.provenance == Provenance::Upstream { Provenance::Provisioning } else { new.provenance };
+    group::join_default(tx, &realm.key, new.id, &groups, by, &allowed)?;
     Ok(TxDecision::Commit(Ok(Stored { key: at, row, revision: Revision(0) })))
 }
 

@@ -13,8 +13,10 @@ pub(crate) mod fields;
 pub(crate) mod full_name;
 mod linked;
 pub(crate) mod lookup;
+pub(crate) mod managed;
 mod move_issuer;
 mod name;
+mod origin;
 mod own_certificate;
 mod own_login;
 mod parts;
@@ -54,8 +56,10 @@ pub use lookup::is_active;
 pub(crate) use lookup::{
     by_certificate, by_email, by_external_id, by_identity, by_name, by_subject, get, has_ended, list,
 };
+pub use managed::Owned;
 pub use move_issuer::{certificates_by, move_issuer};
 pub use name::UserName;
+pub use origin::Managed;
 pub(crate) use own_certificate::renewed;
 pub use own_certificate::{UnlinkOwnError, link_own_certificate, unlink_own_certificate};
 pub use own_login::unlink_own_login;
@@ -63,7 +67,7 @@ pub use parts::{
     Address, Attribute, Certificate, Email, Enterprise, Label, LinkedIdentity, Name, Phone, Photo, Provenance, Role,
     SshKey,
 };
-pub use patch::UserPatch;
+pub use patch::{UserPatch, changed_fields};
 pub(crate) use prove_address::prove_address;
 pub(crate) use record::email_key;
 pub use record::{

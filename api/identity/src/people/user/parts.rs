@@ -13,14 +13,16 @@ pub enum Provenance {
     Provisioning,
     /// An import.
     Import,
-    /// An identity provider at login.
+    /// The person's identity manager.
     Upstream,
 }
 
 impl Provenance {
     const ALL: [Self; 5] = [Self::Administrator, Self::Themselves, Self::Provisioning, Self::Import, Self::Upstream];
 
-    pub(crate) const fn stored(self) -> i32 {
+    /// As records have it.
+    #[must_use]
+    pub const fn stored(self) -> i32 {
         match self {
             Self::Administrator => 1,
             Self::Themselves => 2,

@@ -161,7 +161,8 @@ impl UserPatch {
 
 /// The names of the fields that differ, never their values: events hold no personal data, so that deleting the record
 /// removes all of it.
-pub(super) fn changed_fields(old: &User, new: &User) -> Vec<&'static str> {
+#[must_use]
+pub fn changed_fields(old: &User, new: &User) -> Vec<&'static str> {
     let fields = [
         ("userName", old.user_name != new.user_name),
         ("name", old.name != new.name),

@@ -4,10 +4,11 @@ use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{Abort, Index, IndexId, Marker, MarkerId, Set, SetId, Table, TableId, Through, Unique};
 
 use super::full_name::UsersByFullName;
+use super::origin::Managed;
 use super::parts::{
     Address, Attribute, Certificate, Email, Enterprise, Label, LinkedIdentity, Name, Phone, Photo, Role, SshKey,
 };
-use crate::ids::{RealmId, UserId};
+use crate::ids::{ManagerId, RealmId, UserId};
 use crate::tables;
 use crate::text::fold;
 
@@ -162,9 +163,27 @@ pub struct User {
     /// `2000-12-31`; `0000-12-31` without the year, or the year alone (OpenID Connect Core §5.1).
     #[prost(string, tag = "37")]
     pub birthdate: String,
+    /// Their identity manager; `None`: they are the realm's own.
+    #[prost(message, optional, boxed, tag = "38")]
+    pub managed: Option<Box<Managed>>,
 }
 
 impl User {
+    /// Their identity manager; `None`: they are the realm's own.
+    ///
+    /// # Errors
+    /// When the record holds no such id.
+    pub fn manager(&self) -> Result<Option<ManagerId>, Abort> {
+        let id = self.managed.as_ref().map(|managed| ManagerId::parse(&managed.manager));
+        id.transpose().map_err(|_| Abort::corrupt("identity manager of a user"))
+    }
+
+    /// Whether they are this identity manager's.
+    #[must_use]
+    pub fn is_of(&self, manager: &ManagerId) -> bool {
+        self.managed.as_ref().is_some_and(|managed| managed.manager == manager.as_str())
+    }
+
     /// The user's status.
     ///
     /// # Errors
@@ -274,7 +293,8 @@ impl Index for UserByExternalId {
     }
 }
 
-/// The person that a certificate, SSH key or identity elsewhere belongs to: one at most.
+/// The person that a certificate, SSH key or identity elsewhere belongs to: one at most. It also lists the people of each
+/// identity manager.
 #[derive(Clone, Copy, Debug)]
 pub struct UserByLinkedIdentity;
 
@@ -284,11 +304,12 @@ impl Index for UserByLinkedIdentity {
     const ID: IndexId = tables::USER_BY_LINKED_IDENTITY;
     const NAME: &'static str = "linked identity";
     const UNIQUE: bool = true;
-    fn keys((realm, _): &(RealmId, UserId), row: &User) -> Vec<(RealmId, u8, String, String)> {
+    fn keys((realm, id): &(RealmId, UserId), row: &User) -> Vec<(RealmId, u8, String, String)> {
         let certificates = row.certificates.iter().map(Certificate::identity);
         let ssh_keys = row.ssh_keys.iter().map(SshKey::identity);
         let linked = row.linked.iter().map(LinkedIdentity::identity);
-        let mut keys: Vec<_> = certificates.chain(ssh_keys).chain(linked).collect();
+        let managed = row.managed.iter().flat_map(|managed| managed.identities(*id));
+        let mut keys: Vec<_> = certificates.chain(ssh_keys).chain(linked).chain(managed).collect();
         keys.sort();
         keys.dedup();
         keys.into_iter().map(|(kind, first, second)| (realm.clone(), kind, first, second)).collect()

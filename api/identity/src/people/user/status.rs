@@ -4,6 +4,7 @@ use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::{Value, json};
 
 use super::end_access::end_access;
+use super::managed::{self, Owned};
 use super::record::{Status, User, Users};
 use super::{administrators, lookup, update};
 use crate::access::{self, Allowed, Caller, Right};
@@ -21,6 +22,9 @@ pub enum StatusError {
     /// The realm would be without an administrator.
     #[error("the realm would be without an active administrator: make another one first")]
     LastAdministrator,
+    /// Their identity manager has suspended them.
+    #[error(transparent)]
+    Owned(#[from] Owned),
 }
 
 impl Refusal for StatusError {
@@ -28,6 +32,7 @@ impl Refusal for StatusError {
         match self {
             Self::NotFound => (Class::NotFound, "no-such-user"),
             Self::LastAdministrator => (Class::Conflict, "last-administrator"),
+            Self::Owned(_) => (Class::Conflict, "owned"),
         }
     }
 }
@@ -55,14 +60,24 @@ pub fn set_status(
 ) -> Decided<Stored<Users>, StatusError> {
     let allowed = access::may(tx, realm, caller, Right::ChangePerson(id))?;
     let Some(stored) = lookup::get(tx, realm, id)? else { return refuse(StatusError::NotFound) };
-    let wanted = if active { Status::Active } else { Status::Suspended };
-    if stored.row.status()? == wanted {
+    let mut row = stored.row.clone();
+    let wanted = match managed::status_for(&mut row, active, caller) {
+        Ok(wanted) => wanted,
+        Err(owned) => return refuse(owned.into()),
+    };
+    if row == stored.row && row.status()? == wanted {
         return Ok(TxDecision::NoWrite(Ok(stored)));
+    }
+    if row.status()? == wanted {
+        // They stay suspended, and it is noted by whom.
+        if !active {
+            allowed.record(tx, "user.suspend", &id.to_string(), Value::Null)?;
+        }
+        return written(tx, stored.key, row);
     }
     if !active && administrators::is_last(tx, realm, &stored)? {
         return refuse(StatusError::LastAdministrator);
     }
-    let mut row = stored.row;
     change(tx, realm, id, &mut row, wanted, &allowed)?;
     written(tx, stored.key, row)
 }

@@ -5,6 +5,7 @@ use serde_json::json;
 
 use super::create::{ERASED, Held, taken};
 use super::fields::InvalidUser;
+use super::managed::{self, Owned};
 use super::parts::{Attribute, Label, Provenance};
 use super::patch::{UserPatch, changed_fields};
 use super::record::{Status, User, Users, UsersWithEmail, email_key};
@@ -37,6 +38,9 @@ pub enum UpdateUserError {
     /// The realm would be without an administrator.
     #[error("the realm would be without an active administrator: make another one first")]
     LastAdministrator,
+    /// A field is not to be changed here.
+    #[error(transparent)]
+    Owned(#[from] Owned),
     /// A field is at fault.
     #[error(transparent)]
     Invalid(#[from] InvalidUser),
@@ -51,6 +55,7 @@ impl Refusal for UpdateUserError {
             Self::EmailTaken => (Class::Taken, "email-taken"),
             Self::Erased => (Class::Taken, "erased"),
             Self::LastAdministrator => (Class::Conflict, "last-administrator"),
+            Self::Owned(_) => (Class::Conflict, "owned"),
             Self::Invalid(error) => error.kind(),
         }
     }
@@ -84,6 +89,9 @@ pub fn update(
     if let Err(invalid) = patch.apply(&mut row, provenance) {
         return refuse(invalid.into());
     }
+    if let Err(owned) = managed::check(&stored.row, &row, &changed_fields(&stored.row, &row), caller) {
+        return refuse(owned.into());
+    }
     match taken(tx, realm, id, Some(&stored.row), &row)? {
         Some(Held::Name) => return refuse(UpdateUserError::NameTaken),
         Some(Held::Email) => return refuse(UpdateUserError::EmailTaken),
@@ -94,7 +102,13 @@ pub fn update(
         return refuse(UpdateUserError::Erased);
     }
     let old = stored.row.status()?;
-    let new = patch.active.map_or(old, |active| if active { Status::Active } else { Status::Suspended });
+    // Programs send back the status that they have read: that is nobody's suspension.
+    let is_echo = |active: &bool| managed::is_of_another(&row, caller) && *active == (old == Status::Active);
+    let wanted = patch.active.filter(|active| !is_echo(active));
+    let new = match wanted.map_or(Ok(old), |active| managed::status_for(&mut row, active, caller)) {
+        Ok(new) => new,
+        Err(owned) => return refuse(owned.into()),
+    };
     if new != old {
         if new == Status::Suspended && administrators::is_last(tx, &realm.key, &stored)? {
             return refuse(UpdateUserError::LastAdministrator);
@@ -102,7 +116,7 @@ pub fn update(
         status::change(tx, &realm.key, id, &mut row, new, &allowed)?;
     }
     let fields = changed_fields(&stored.row, &row);
-    if fields.is_empty() && new == old {
+    if fields.is_empty() && new == old && row.managed == stored.row.managed {
         return Ok(TxDecision::NoWrite(Ok(stored)));
     }
     if !fields.is_empty() {

@@ -1,0 +1,52 @@
+//! The bytes of the records.
+
+use prost::Message as _;
+
+use super::*;
+use crate::golden::{compare, hex};
+
+#[test]
+fn records_keep_their_bytes() {
+    let manager = IdentityManager {
+        kind: "ldap".into(),
+        settings: [("base".to_owned(), "dc=lab".to_owned())].into(),
+        secrets: [("bind_password".to_owned(), vec![1, 2])].into(),
+        created_ms: 4,
+        modified_ms: 5,
+        checks_passwords: true,
+        vouches_for_ms: 7,
+        takes_scim: true,
+    };
+    let key = ScimKey { created_ms: 1, ends_ms: 2, used_ms: 3 };
+    let report = Report {
+        began_ms: 1,
+        ended_ms: 2,
+        full: true,
+        dry_run: true,
+        fault: "f".into(),
+        read: 6,
+        created: 7,
+        changed: 8,
+        moved: 9,
+        suspended: 10,
+        left_out: 11,
+        waiting: 12,
+        notes: vec!["n".into()],
+        more_notes: 14,
+    };
+    let runs = Synchronisation {
+        asked: 1,
+        answered: 2,
+        dry_run_asked: true,
+        agreed: 4,
+        last: Some(report),
+        succeeded_ms: 6,
+        full_ms: 7,
+        waiting: 8,
+        server: "s".into(),
+        certificate_ends_ms: 10,
+        settings_revision: 11,
+    };
+    let all = [manager.encode_to_vec(), key.encode_to_vec(), runs.encode_to_vec()];
+    compare("identity-managers.txt", &(all.map(|bytes| hex(&bytes)).join("\n") + "\n"));
+}

@@ -1,0 +1,93 @@
+//! What only a person's identity manager may change, and finding its people.
+
+use raft_store_core::{Abort, Revision, Stored, Taken, Tx, View};
+
+use super::origin::{MEMBER, Managed};
+use super::parts::Provenance;
+use super::record::{Status, User, UserByLinkedIdentity, Users};
+use crate::access::Caller;
+use crate::ids::{ManagerId, RealmId, UserId};
+use crate::password::Passwords;
+
+/// The value comes from the person's identity manager.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{0} comes from the person's identity manager: change it there")]
+pub struct Owned(pub &'static str);
+
+/// Whether the person has an identity manager, and the caller is another.
+pub(crate) fn is_of_another(row: &User, caller: &Caller) -> bool {
+    row.managed.as_ref().is_some_and(|managed| caller.manager().is_none_or(|id| id.as_str() != managed.manager))
+}
+
+/// Checks that a change of these fields leaves alone what comes from the person's identity manager.
+pub(super) fn check(old: &User, new: &User, changed: &[&'static str], caller: &Caller) -> Result<(), Owned> {
+    let Some(managed) = old.managed.as_ref().filter(|_| is_of_another(old, caller)) else { return Ok(()) };
+    if let Some(field) = changed.iter().find(|field| managed.fields.iter().any(|owned| owned == **field)) {
+        return Err(Owned(field));
+    }
+    let mut theirs = old.attributes.iter().filter(|one| one.provenance == Provenance::Upstream.stored());
+    if theirs.all(|one| new.attributes.contains(one)) { Ok(()) } else { Err(Owned("an attribute")) }
+}
+
+/// The status of somebody whom the caller wants active or not; notes in `row` who has suspended them. The identity manager and
+/// the people here each lift only their own suspension.
+pub(super) fn status_for(row: &mut User, active: bool, caller: &Caller) -> Result<Status, Owned> {
+    let (is_local, is_suspended) = (is_of_another(row, caller), row.status == Status::Suspended.stored());
+    let is_active = match &mut row.managed {
+        None => active,
+        Some(managed) if is_local => {
+            if managed.suspended && active {
+                return Err(Owned("the suspension"));
+            }
+            managed.suspended_here = managed.suspended;
+            active
+        }
+        Some(managed) => {
+            let here = if managed.suspended { managed.suspended_here } else { is_suspended };
+            (managed.suspended, managed.suspended_here) = (!active, !active && here);
+            active && !here
+        }
+    };
+    Ok(if is_active { Status::Active } else { Status::Suspended })
+}
+
+/// Writes whose a person is; `None`: the realm's own. Their time of change stays: nothing that others see of them is different.
+///
+/// # Errors
+/// Inner: the manager knows somebody else by that id or name. Outer: when storage fails.
+pub fn set_managed(
+    tx: &mut Tx<'_>,
+    person: &Stored<Users>,
+    managed: Option<Managed>,
+) -> Result<Result<Stored<Users>, Taken>, Abort> {
+    let managed = managed.map(Box::new);
+    if person.row.managed == managed {
+        return Ok(Ok(person.clone()));
+    }
+    let (key, row) = (person.key.clone(), User { managed, ..person.row.clone() });
+    Ok(tx.put::<Users>(key.clone(), row.clone())?.map(|()| Stored { key, row, revision: Revision(0) }))
+}
+
+/// Removes the password of somebody who comes to an identity manager. What they have got with it goes on.
+///
+/// # Errors
+/// When storage fails.
+pub fn forget_password(tx: &mut Tx<'_>, person: &Stored<Users>) -> Result<(), Abort> {
+    tx.delete::<Passwords>(&person.key).map(drop)
+}
+
+/// At most `limit` people of an identity manager by id, after `after`. Unguarded: for listings.
+///
+/// # Errors
+/// When storage fails.
+pub fn of_manager(
+    view: &View<'_>,
+    realm: &RealmId,
+    manager: &ManagerId,
+    after: Option<UserId>,
+    limit: usize,
+) -> Result<Vec<Stored<Users>>, Abort> {
+    let after = after.map(|id| ((realm.clone(), MEMBER, manager.to_string(), id.to_string()), (realm.clone(), id)));
+    let from = after.as_ref().map(|(found_by, record)| (found_by, record));
+    view.page_index::<UserByLinkedIdentity>(&(realm.clone(), MEMBER, manager.to_string()), from, limit)
+}
