@@ -86,6 +86,9 @@ fn mail(
     caller: &Caller,
 ) -> Result<bool, Abort> {
     let Some(to) = To::person(&person.row) else { return Ok(false) };
+    if woad_identity::idm::checker_of(tx, person)?.is_some() {
+        return Ok(false);
+    }
     let (kind, how) = (LinkKind::ForgottenPassword, (fresh.token.hash(), LIFE));
     // Only the owner of the mailbox sees the link, so whoever asks needs no right.
     let made = link::create(tx, &realm.key, person.key.1, kind, how, &domain::entrusted(caller))?.into_inner();

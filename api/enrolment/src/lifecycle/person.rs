@@ -108,7 +108,7 @@ pub(super) fn take(
         match user::set_status(tx, &realm.key, id, false, caller)?.into_inner() {
             Ok(_) => {}
             Err(StatusError::LastAdministrator) => return Ok(Err(NotTaken::LastAdministrator)),
-            Err(StatusError::NotFound) => return Ok(Ok(false)),
+            Err(StatusError::NotFound | StatusError::Owned(_)) => return Ok(Ok(false)),
         }
     }
     let ending = Ending::new(begun.stage, begun.cause, now).told(begun.until_ms, message);

@@ -81,6 +81,10 @@ pub(super) fn make(
         let added = user::add_certificate(tx, &realm.key, id, &new, Provenance::Themselves, &by)?.into_inner();
         added.map_err(|_| Abort::corrupt("certificate of a registration request"))?;
     }
+    if let Some(account) = &row.account_elsewhere {
+        // If somebody has linked it since, the new member signs in by a password.
+        let _ = user::link_identity(tx, &realm.key, id, account, Provenance::Themselves, &by)?;
+    }
     for group in row.groups()? {
         // A group that is gone since is left out.
         let _ = group::add_member(tx, &realm.key, id, group, None, Provenance::Administrator, &by)?;

@@ -8,7 +8,9 @@ use woad_identity::outbox::OutboxError;
 use woad_identity::realm::{Need, ProfileField, ProfileFields, Realms};
 use woad_identity::registration::{GivenValue, RegistrationRequest};
 use woad_identity::text::{lines, trimmed};
-use woad_identity::user::{Certificate, CertificateIdentity, Email, InvalidUser, Label, Name, UserPatch};
+use woad_identity::user::{
+    Certificate, CertificateIdentity, Email, InvalidUser, Label, LinkedIdentity, Name, UserPatch,
+};
 use woad_identity::{Class, GroupId, InvitationId, Refusal, UserId};
 
 use crate::offered_groups;
@@ -35,6 +37,8 @@ pub struct NewRegistration {
     pub values: BTreeMap<String, String>,
     /// The certificate that the connection has proved.
     pub certificate: Option<CertificateIdentity>,
+    /// The account at a provider that the browser has proved.
+    pub account_elsewhere: Option<LinkedIdentity>,
     /// What the account is labelled with. Counts only from administrators, and from programs that may decide on any application.
     pub labels: Vec<Label>,
     /// The language of mails to them, as `de`; empty: the realm's.
@@ -120,6 +124,7 @@ impl NewRegistration {
                 notes: self.notes(&asked)?,
                 values,
                 certificate: self.certificate(&asked)?,
+                account_elsewhere: self.account_elsewhere.clone(),
                 labels: if labelled { self.labels.clone() } else { Vec::new() },
                 language: trimmed(&self.language).to_owned(),
                 groups: groups.iter().map(|group| group.0.to_vec()).collect(),

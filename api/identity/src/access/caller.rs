@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use raft_store_core::{Abort, Denied};
 
-use crate::ids::{ClientId, RealmId, UserId};
+use crate::ids::{ClientId, ManagerId, RealmId, UserId};
 use crate::opaque::TokenHash;
 use crate::session::LiveSession;
 use crate::token::VerifiedToken;
@@ -25,6 +25,8 @@ pub enum Who {
     System,
     /// A job of the cluster, by its name.
     Job(&'static str),
+    /// An identity manager of the realm.
+    Manager(ManagerId),
 }
 
 /// The credential that gives a caller its rights. Whether it is still valid is checked in the state that serves the
@@ -37,6 +39,8 @@ pub(super) enum Shown {
     Session(RealmId, TokenHash),
     /// An access token.
     Token(RealmId, Arc<VerifiedToken>),
+    /// A key of an identity manager's SCIM address.
+    ScimKey(RealmId, TokenHash),
     /// None, or one that only a single function accepts: a client secret, a code, a one-time link.
     Nothing,
 }
@@ -102,6 +106,28 @@ impl Caller {
         Self::new(who, Shown::Token(realm.clone(), token), address, request_id)
     }
 
+    /// Whoever presents this key at an identity manager's SCIM address.
+    #[must_use]
+    pub fn scim_key(
+        (realm, manager): (&RealmId, &ManagerId),
+        key: TokenHash,
+        address: Option<IpAddr>,
+        request_id: impl Into<String>,
+    ) -> Self {
+        Self::new(Who::Manager(manager.clone()), Shown::ScimKey(realm.clone(), key), address, request_id)
+    }
+
+    /// The identity manager that acts.
+    #[must_use]
+    pub const fn manager(&self) -> Option<&ManagerId> {
+        if let Who::Manager(id) = &self.who { Some(id) } else { None }
+    }
+
+    /// An identity manager, with every right, in what this caller's request makes it do.
+    pub(crate) fn as_manager(&self, id: &ManagerId) -> Self {
+        Self { who: Who::Manager(id.clone()), ..self.entrusted() }
+    }
+
     /// A caller who has not proved who they are.
     #[must_use]
     pub fn anonymous(address: Option<IpAddr>, request_id: impl Into<String>) -> Self {
@@ -124,6 +150,7 @@ impl Caller {
     pub fn name(&self) -> &str {
         match &self.who {
             Who::Operator(name) | Who::Client(name) | Who::User(name) => name,
+            Who::Manager(id) => id.as_str(),
             Who::Anonymous | Who::System | Who::Job(_) => "",
         }
     }
@@ -147,7 +174,7 @@ impl Caller {
     pub(crate) const fn browser(&self) -> Option<&TokenHash> {
         match &self.shown {
             Shown::Session(_, hash) => Some(hash),
-            Shown::Operator | Shown::Token(..) | Shown::Nothing => None,
+            Shown::Operator | Shown::Token(..) | Shown::ScimKey(..) | Shown::Nothing => None,
         }
     }
 

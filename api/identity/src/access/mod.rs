@@ -23,6 +23,7 @@
 
 mod caller;
 mod part;
+mod range;
 mod rank;
 mod right;
 mod role;
@@ -91,7 +92,7 @@ pub const fn shows_statistics(realm: &Realm) -> bool {
 /// As [`may`].
 pub fn see<'a, R: Read>(read: &'a R, realm: &'a RealmId, caller: &Caller, right: Right) -> Result<Seen<'a, R>, Abort> {
     may(read, realm, caller, right)?;
-    Ok(Seen::new(read, realm))
+    Ok(Seen::new(read, realm).by(caller))
 }
 
 impl<'a> Allowed<'a> {
@@ -102,7 +103,7 @@ impl<'a> Allowed<'a> {
 
     /// Reads the realm at another state, so that a caller who changed something can see the result.
     pub fn see<R: Read>(&self, read: &'a R) -> Seen<'a, R> {
-        Seen::new(read, self.realm)
+        Seen::new(read, self.realm).by(self.caller)
     }
 
     /// Writes an event into the realm's audit chain, as part of the transaction. `changes` must never hold a secret.

@@ -20,6 +20,8 @@ pub enum Right {
     /// To create users and groups, as a provisioning service does. Changing or deleting somebody needs
     /// [`ChangePerson`](Self::ChangePerson).
     Provision,
+    /// To send, see and change the people and groups of the identity manager that one is. Nobody else is seen.
+    Supply,
     /// To change, suspend and delete a user, and to set what they sign in with.
     ChangePerson(UserId),
     /// To take a user's second factors away. Provisioning services may not: they set passwords, and one must not be enough.
@@ -119,7 +121,7 @@ impl Right {
     /// The scopes that give this right: any one of them is enough. The usual one comes first.
     pub(super) const fn scopes(self) -> &'static [&'static str] {
         match self {
-            Self::Operate => &[],
+            Self::Operate | Self::Supply => &[],
             Self::Administer
             | Self::ResetFactors(_)
             | Self::SetEnd(_)

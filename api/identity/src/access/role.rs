@@ -31,7 +31,7 @@ impl Role {
     pub(super) fn gives(self, right: Right, holder: UserId) -> bool {
         let by_scope = || right.scopes().iter().any(|scope| self.gives_scope(scope));
         match self {
-            _ if right == Right::Operate => false,
+            _ if matches!(right, Right::Operate | Right::Supply) => false,
             Self::Administrator => true,
             Self::Reader => right != Right::ReadHistory && by_scope(),
             Self::PeopleAdministrator => match right {

@@ -2,13 +2,15 @@
 
 use raft_store_core::{Abort, Chain, Read, Revision, Stored, Timestamp, View};
 
+use super::caller::Caller;
+use super::range::Range;
 use crate::audit::{self, Found, Search};
 use crate::client::registration::{self, Registration};
 use crate::client::{self, Clients};
 use crate::consent::{self, Accesses};
 use crate::exchange::policy::ExchangePolicies;
 use crate::factor::{self, Factors};
-use crate::group::{self, GroupManagers, GroupOf, Groups, GroupsOfUser, MembersOfGroup, Memberships};
+use crate::group::{self, GroupManagers, GroupOf, Groups, GroupsOfUser, MembersOfGroup, Membership, Memberships};
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
 use crate::policy::{self, PolicyId, ScopePolicies};
 use crate::refresh::{self, LiveRefresh, RefreshFamilies};
@@ -16,7 +18,7 @@ use crate::restore::{self, HeldEndDates};
 use crate::role::{self, GivenRoles, Held, Holder, Role};
 use crate::session::{self, Sessions};
 use crate::token::GrantId;
-use crate::user::{self, CertificateIdentity, DistinguishedName, Users};
+use crate::user::{self, CertificateIdentity, DistinguishedName, Provenance, Users};
 use crate::voms::{self, Fqan, GroupExplained, Members, NoMembers, Vos};
 use crate::{exchange, password, signin};
 
@@ -25,6 +27,8 @@ use crate::{exchange, password, signin};
 pub struct Seen<'a, R> {
     read: &'a R,
     realm: &'a RealmId,
+    /// Of an identity manager: the people and groups of others are not there.
+    range: Option<Range>,
 }
 
 impl<R> Clone for Seen<'_, R> {
@@ -37,7 +41,20 @@ impl<R> Copy for Seen<'_, R> {}
 
 impl<'a, R> Seen<'a, R> {
     pub(crate) const fn new(read: &'a R, realm: &'a RealmId) -> Self {
-        Self { read, realm }
+        Self { read, realm, range: None }
+    }
+
+    /// As much of it as this caller sees.
+    pub(super) fn by(self, caller: &Caller) -> Self {
+        Self { range: Range::of(caller), ..self }
+    }
+
+    fn within(self, people: impl IntoIterator<Item = Stored<Users>>) -> impl Iterator<Item = Stored<Users>> {
+        let range = self.range;
+        people.into_iter().filter_map(move |person| match range {
+            Some(range) => range.person(person),
+            None => Some(person),
+        })
     }
 
     pub(crate) const fn realm(self) -> &'a RealmId {
@@ -49,22 +66,25 @@ impl<'a, R> Seen<'a, R> {
 impl<R: Read> Seen<'_, R> {
     /// One user.
     pub fn user(self, id: UserId) -> Result<Option<Stored<Users>>, Abort> {
-        user::get(self.read, self.realm, id)
+        Ok(self.within(user::get(self.read, self.realm, id)?).next())
     }
 
     /// The user with this user name, ignoring case, width and Unicode normal form.
     pub fn user_by_name(self, name: &str) -> Result<Option<Stored<Users>>, Abort> {
-        user::by_name(self.read, self.realm, name)
+        match self.range {
+            Some(range) => range.by_name(self.read, self.realm, name),
+            None => user::by_name(self.read, self.realm, name),
+        }
     }
 
     /// The users with this e-mail address: at most one if the realm requires unique addresses.
     pub fn users_by_email(self, email: &str) -> Result<Vec<Stored<Users>>, Abort> {
-        user::by_email(self.read, self.realm, email)
+        Ok(self.within(user::by_email(self.read, self.realm, email)?).collect())
     }
 
     /// The user that a certificate, SSH key or external account belongs to, by its kind and its two identifying parts.
     pub fn user_by_identity(self, identity: (u8, String, String)) -> Result<Option<Stored<Users>>, Abort> {
-        user::by_identity(self.read, self.realm, identity)
+        Ok(self.within(user::by_identity(self.read, self.realm, identity)?).next())
     }
 
     /// The administrators who may sign in.
@@ -104,7 +124,25 @@ impl<R: Read> Seen<'_, R> {
 
     /// One group.
     pub fn group(self, id: GroupId) -> Result<Option<Stored<Groups>>, Abort> {
-        group::get(self.read, self.realm, id)
+        match (group::get(self.read, self.realm, id)?, self.range) {
+            (Some(group), Some(range)) => range.group(self.read, group),
+            (found, _) => Ok(found),
+        }
+    }
+
+    /// Those of `all` whose user and group are both seen.
+    fn seen_of<T>(self, all: Vec<T>, of: impl Fn(&T) -> (UserId, GroupId)) -> Result<Vec<T>, Abort> {
+        if self.range.is_none() {
+            return Ok(all);
+        }
+        let mut seen = Vec::new();
+        for one in all {
+            let (user, group) = of(&one);
+            if self.user(user)?.is_some() && self.group(group)?.is_some() {
+                seen.push(one);
+            }
+        }
+        Ok(seen)
     }
 
     /// The group with this full name, `a/b/c`, ignoring case, width and Unicode normal form.
@@ -144,13 +182,13 @@ impl<R: Read> Seen<'_, R> {
 
     /// The groups that a user is in now, by full name.
     pub fn groups_of(self, user: UserId) -> Result<Vec<GroupOf>, Abort> {
-        group::groups_of(self.read, self.realm, user)
+        self.seen_of(group::groups_of(self.read, self.realm, user)?, |group| (user, group.id))
     }
 
     /// All memberships of a user, including those not in force yet because they, or one in a group above, have not
     /// begun.
     pub fn memberships_of(self, user: UserId) -> Result<Vec<Stored<Memberships>>, Abort> {
-        group::memberships_of(self.read, self.realm, user)
+        self.seen_of(group::memberships_of(self.read, self.realm, user)?, |one| (user, one.key.2))
     }
 
     /// A user's membership in a group; `None` if the user is being deleted.
@@ -162,7 +200,9 @@ impl<R: Read> Seen<'_, R> {
     /// The ids of all members of a group. A transaction that reads them conflicts with anybody joining or leaving.
     pub fn member_ids(self, group: GroupId) -> Result<Vec<UserId>, Abort> {
         let members = self.read.all::<MembersOfGroup>(&(self.realm.clone(), group))?;
-        Ok(members.into_iter().map(|member| member.key.1).collect())
+        // What was added here is not an identity manager's to take away.
+        let is_seen = |row: &Membership| self.range.is_none() || row.provenance == Provenance::Upstream.stored();
+        Ok(members.into_iter().filter(|member| is_seen(&member.row)).map(|member| member.key.1).collect())
     }
 
     /// The people who manage a group for ever, by user id.
@@ -236,22 +276,28 @@ impl<R: Read> Seen<'_, R> {
 impl Seen<'_, View<'_>> {
     /// At most `limit` users by id, after `after`.
     pub fn users(self, after: Option<UserId>, limit: usize) -> Result<Vec<Stored<Users>>, Abort> {
-        user::list(self.read, self.realm, after, limit)
+        let Some(range) = self.range else { return user::list(self.read, self.realm, after, limit) };
+        Ok(self.within(user::managed::of_manager(self.read, self.realm, &range.manager()?, after, limit)?).collect())
     }
 
     /// The users that a provisioning client knows under this id.
     pub fn users_by_external_id(self, id: &str) -> Result<Vec<Stored<Users>>, Abort> {
-        user::by_external_id(self.read, self.realm, id)
+        Ok(self.within(user::by_external_id(self.read, self.realm, id)?).collect())
     }
 
     /// At most `limit` groups by id, after `after`.
     pub fn groups(self, after: Option<GroupId>, limit: usize) -> Result<Vec<Stored<Groups>>, Abort> {
-        group::list(self.read, self.realm, after, limit)
+        match self.range {
+            Some(range) => range.groups(self.read, self.realm, after, limit),
+            None => group::list(self.read, self.realm, after, limit),
+        }
     }
 
     /// The groups that a provisioning client knows under this id.
     pub fn groups_by_external_id(self, id: &str) -> Result<Vec<Stored<Groups>>, Abort> {
-        group::by_external_id(self.read, self.realm, id)
+        let found = group::by_external_id(self.read, self.realm, id)?;
+        let Some(range) = self.range else { return Ok(found) };
+        found.into_iter().filter_map(|group| range.group(self.read, group).transpose()).collect()
     }
 
     /// At most `limit` memberships in a group by user id, after `after`, including those that have not begun. Leaves
@@ -259,10 +305,20 @@ impl Seen<'_, View<'_>> {
     pub fn members(
         self,
         group: GroupId,
-        after: Option<UserId>,
+        mut after: Option<UserId>,
         limit: usize,
     ) -> Result<Vec<Stored<Memberships>>, Abort> {
-        group::members(self.read, self.realm, group, after, limit)
+        let mut found = Vec::new();
+        loop {
+            let wanted = limit - found.len();
+            let page = group::members(self.read, self.realm, group, after, wanted)?;
+            let is_last = page.len() < wanted;
+            after = page.last().map(|last| last.key.1);
+            found.extend(self.seen_of(page, |one| (one.key.1, group))?);
+            if is_last || found.len() == limit {
+                return Ok(found);
+            }
+        }
     }
 
     /// At most `limit` end dates that don't count since a restore, after `after`; all, or those of one user.

@@ -11,9 +11,11 @@ use crate::testing::{root, vo};
 use crate::token::scene::{Scene, uid};
 
 /// What administrators change themselves.
-const OURS: [&str; 19] = [
+const OURS: [&str; 21] = [
     "second_factor_for",
     "second_factor_groups",
+    "passwords_for_administrators_only",
+    "hide_password_form",
     "display_name",
     "logo",
     "support_url",

@@ -9,7 +9,7 @@ use crate::ids::RealmId;
 use crate::role::{self, Role};
 use crate::scope::ScopeList;
 use crate::user::Users;
-use crate::{group, realm, session, token};
+use crate::{group, idm, realm, session, token};
 
 pub(super) enum Standing {
     Operator,
@@ -24,6 +24,8 @@ pub(super) enum Standing {
     },
     /// A client's access token for itself: its scopes decide.
     OfClient(ScopeList),
+    /// A key of an identity manager.
+    OfManager,
     /// The caller presented nothing that is valid in this realm.
     None,
 }
@@ -47,7 +49,11 @@ impl Standing {
                     None => Self::OfClient(scopes),
                 }
             }
-            Shown::Session(..) | Shown::Token(..) | Shown::Nothing => Self::None,
+            Shown::ScimKey(of, hash) if of == realm => {
+                idm::valid_key(read, realm, caller.manager().ok_or_else(ended)?, hash)?.ok_or_else(ended)?;
+                Self::OfManager
+            }
+            Shown::Session(..) | Shown::Token(..) | Shown::ScimKey(..) | Shown::Nothing => Self::None,
         })
     }
 
@@ -56,6 +62,7 @@ impl Standing {
         let user = match self {
             Self::Operator => return Ok(true),
             Self::OfClient(held) => return Ok(by_scope(held)),
+            Self::OfManager => return Ok(right == Right::Supply),
             Self::None => return Ok(false),
             Self::OfPerson { scopes, .. } if !by_scope(scopes) => return self.has_in_person(read, realm, right),
             Self::Session(user) | Self::OfPerson { user, .. } => user,
@@ -75,7 +82,9 @@ impl Standing {
         let (person, acts) = match self {
             Self::Session(user) => (user.key.1, true),
             Self::OfPerson { scopes, user, own: true } => (user.key.1, scopes.allows(SELF_WRITE)),
-            Self::Operator | Self::OfPerson { .. } | Self::OfClient(_) | Self::None => return Ok(false),
+            Self::Operator | Self::OfPerson { .. } | Self::OfClient(_) | Self::OfManager | Self::None => {
+                return Ok(false);
+            }
         };
         let manages_any = || group::manages_any(read, realm, person);
         // Managers look for the people whom they add. Their tokens don't: those are with applications, which have no use for
@@ -104,6 +113,7 @@ impl Standing {
             Right::Operate
             | Right::Administer
             | Right::Provision
+            | Right::Supply
             | Right::ChangePerson(_)
             | Right::ResetFactors(_)
             | Right::SetEnd(_)
@@ -126,7 +136,7 @@ impl Standing {
             Self::Session(user) => user.row.administrator,
             Self::OfPerson { scopes, user, .. } => user.row.administrator && by_scope(scopes),
             Self::OfClient(scopes) => by_scope(scopes),
-            Self::None => false,
+            Self::OfManager | Self::None => false,
         }
     }
 
@@ -142,7 +152,7 @@ impl Standing {
             Self::Session(user) => cover(&of_person(user)?),
             Self::OfPerson { scopes, user, .. } => cover(&Role::of_token_with(scopes)) && cover(&of_person(user)?),
             Self::OfClient(scopes) => cover(&Role::of_token_with(scopes)),
-            Self::None => theirs.is_empty(),
+            Self::OfManager | Self::None => theirs.is_empty(),
         })
     }
 }

@@ -80,7 +80,7 @@ pub struct Actor<'a> {
     /// Empty: the kind says all.
     #[serde(borrow, default, skip_serializing_if = "str::is_empty")]
     pub id: Cow<'a, str>,
-    /// Which job of the cluster it was. It is no id: readers of 0.2 know the cluster itself by having none.
+    /// Which job of the cluster it was, or `idm:` and which identity manager. It is no id: readers of 0.2 know the cluster itself by having none.
     #[serde(borrow, default, skip_serializing_if = "str::is_empty")]
     pub job: Cow<'a, str>,
 }
@@ -94,6 +94,7 @@ impl<'a> From<&'a Who> for Actor<'a> {
             Who::Anonymous => ("anonymous", "", ""),
             Who::System => ("system", "", ""),
             Who::Job(name) => ("system", "", *name),
+            Who::Manager(id) => return Self { kind: "system".into(), id: "".into(), job: format!("idm:{id}").into() },
         };
         Self { kind: kind.into(), id: id.into(), job: job.into() }
     }

@@ -47,6 +47,10 @@ pub enum Kind {
     Challenge,
     /// The link in the mail that somebody opens before they add their first second factor.
     FirstFactor,
+    /// What a browser keeps while its person signs in at another provider.
+    Departure,
+    /// Who somebody has proved to be at another provider, until they register or link that account.
+    Arrival,
 }
 
 impl Kind {
@@ -63,6 +67,8 @@ impl Kind {
             Self::Address => b"address",
             Self::Challenge => b"challenge",
             Self::FirstFactor => b"first factor",
+            Self::Departure => b"departure",
+            Self::Arrival => b"arrival",
         }
     }
 }
@@ -169,6 +175,8 @@ mod tests {
             Kind::Address,
             Kind::Challenge,
             Kind::FirstFactor,
+            Kind::Departure,
+            Kind::Arrival,
         ] {
             assert_eq!(opened(&world, kind, &text), None, "{kind:?}");
         }

@@ -13,6 +13,7 @@ pub mod exchange;
 pub mod grant;
 pub mod keys;
 pub mod policy;
+pub mod presented;
 pub mod realm_scope;
 pub mod refresh;
 pub mod scope;

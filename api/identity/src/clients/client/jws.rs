@@ -92,6 +92,14 @@ impl Jws {
     }
 }
 
+/// The claims of a JWT of another issuer, as JSON, if one of these keys has signed it by one of these algorithms. Its `typ` must be
+/// among `types`, where the empty text stands for none. Nothing in the claims is checked.
+#[must_use]
+pub fn signed_claims(text: &str, types: &[&str], algorithms: &[AssertionAlg], keys: &KeySet) -> Option<Vec<u8>> {
+    let (jws, claims) = Jws::parse(text, types).ok()?;
+    (algorithms.contains(&jws.alg) && jws.is_signed_by(keys)).then_some(claims)
+}
+
 fn thumbprint(key: &PublicKey) -> String {
     let mut members = key.jwk();
     members.sort_all_objects();

@@ -43,6 +43,7 @@ pub use create::{CreateClientError, Created, NewClient, create};
 pub use end_tokens::{end_access_tokens, end_tokens};
 pub use home_page::ClientsWithHomePage;
 pub(crate) use home_page::with_home_page;
+pub use jws::signed_claims;
 pub use key_set::{KeySet, KeySetFault, MAX_KEYS};
 pub use kinds::{
     AssertionAlg, AuthMethod, CertificateName, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType, ServedGrant,

@@ -4,7 +4,7 @@ use raft_store_core::{Abort, Index, IndexId, Level, Set, SetId, Table, TableId, 
 
 use crate::ids::{GroupId, InvitationId, MessageId, RealmId, RequestId, UserId};
 use crate::tables;
-use crate::user::{Certificate, Label, email_key};
+use crate::user::{Certificate, Label, LinkedIdentity, email_key};
 
 /// How far an application is. Approved and refused are final.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -132,6 +132,9 @@ pub struct RegistrationRequest {
     /// The member who decided; empty: nobody yet, an operator, or a program.
     #[prost(bytes = "vec", tag = "22")]
     pub decided_by: Vec<u8>,
+    /// The account at a provider with which they came.
+    #[prost(message, optional, tag = "23")]
+    pub account_elsewhere: Option<LinkedIdentity>,
 }
 
 fn id(bytes: &[u8], what: &str) -> Result<[u8; 16], Abort> {

@@ -11,7 +11,7 @@ use super::record::{Group, Groups, ROOT};
 use super::remains::GroupRemains;
 use crate::access::{self, Caller, Right};
 use crate::domain_error::{Class, Refusal};
-use crate::ids::{GroupId, RealmId};
+use crate::ids::{GroupId, ManagerId, RealmId};
 use crate::user::{Attribute, Label, check_labels};
 use crate::{Decided, refuse};
 
@@ -32,6 +32,8 @@ pub struct NewGroup {
     pub attributes: Vec<Attribute>,
     /// The id that the provisioning client gave it; may be empty.
     pub external_id: String,
+    /// The identity manager whose group it is.
+    pub manager: Option<ManagerId>,
 }
 
 impl Default for NewGroup {
@@ -45,6 +47,7 @@ impl Default for NewGroup {
             labels: Vec::new(),
             attributes: Vec::new(),
             external_id: String::new(),
+            manager: None,
         }
     }
 }
@@ -103,7 +106,7 @@ pub fn create(
     caller: &Caller,
 ) -> Decided<Stored<Groups>, CreateGroupError> {
     // What tokens say about a group needs the same right for a new group as for an existing one.
-    let gives_rights = !new.labels.is_empty() || !new.attributes.is_empty();
+    let gives_rights = !new.labels.is_empty() || !new.attributes.is_empty() || new.manager.is_some();
     let right = match new.parent {
         _ if gives_rights => Right::Administer,
         // The id at a provisioning client is that client's.
@@ -142,6 +145,7 @@ pub fn create(
         external_id: new.external_id.clone(),
         created_ms: now,
         modified_ms: now,
+        manager: new.manager.as_ref().map(ToString::to_string).unwrap_or_default(),
     };
     // The id was found free above, and the only unique index is the one on names.
     if tx.insert::<Groups>(at.clone(), row.clone())?.is_err() {

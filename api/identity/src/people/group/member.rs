@@ -65,6 +65,9 @@ pub enum MemberError {
     /// The membership would end before it begins, has ended already, or would begin after the one above has ended.
     #[error("the membership would never count")]
     Span,
+    /// The membership comes from the person's identity manager.
+    #[error("the membership comes from the person's identity manager: end it there")]
+    Owned,
 }
 
 impl Refusal for MemberError {
@@ -74,6 +77,7 @@ impl Refusal for MemberError {
             Self::NoSuchUser => (Class::Unfit, "no-such-user"),
             Self::TooMany => (Class::Unfit, "too-many-groups"),
             Self::Span => (Class::Invalid, "invalid-membership"),
+            Self::Owned => (Class::Conflict, "owned"),
         }
     }
 }
@@ -286,11 +290,15 @@ pub fn remove_member(
     caller: &Caller,
 ) -> Decided<(), MemberError> {
     let allowed = access::may(tx, realm, caller, Right::ManageGroup(group))?;
-    if user::get(tx, realm, user)?.is_none() {
-        return refuse(MemberError::NoSuchUser);
-    }
+    let Some(person) = user::get(tx, realm, user)? else { return refuse(MemberError::NoSuchUser) };
     if super::get(tx, realm, group)?.is_none() {
         return refuse(MemberError::NoSuchGroup);
+    }
+    if user::managed::is_of_another(&person.row, caller) {
+        let membership = tx.get::<Memberships>(&(realm.clone(), user, group))?;
+        if membership.is_some_and(|one| one.row.provenance == Provenance::Upstream.stored()) {
+            return refuse(MemberError::Owned);
+        }
     }
     let (mut left, mut below) = (Vec::new(), Below::new(group));
     for stored in memberships_of(tx, realm, user)? {

@@ -37,6 +37,9 @@ pub struct Group {
     /// Attributes, each name once. They say something of the group, and travel in no token.
     #[prost(message, repeated, tag = "8")]
     pub attributes: Vec<Attribute>,
+    /// The identity manager whose group it is; empty: the realm's own.
+    #[prost(string, tag = "9")]
+    pub manager: String,
 }
 
 impl Group {

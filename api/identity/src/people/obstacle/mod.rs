@@ -16,7 +16,7 @@ use raft_store_core::{Abort, Read, Stored};
 use crate::realm::{self, Realm};
 use crate::session::Amr;
 use crate::user::{self, Status, Users};
-use crate::{ending, factor, password};
+use crate::{ending, factor, idm, password};
 
 pub use way::Way;
 
@@ -52,6 +52,8 @@ listed! {
         Suspended "suspended",
         /// Their account's end time has passed, and the realm grants them no grace.
         Ended "ended",
+        /// Their [identity manager](crate::idm) vouched for them too long ago: they have to sign in there again.
+        Unconfirmed "unconfirmed",
         /// They have a [second factor](crate::factor), and have not shown it.
         FactorNotShown "factor-not-shown",
         /// Somebody else chose their password, and they have not chosen another one yet.
@@ -70,20 +72,21 @@ impl Obstacle {
     #[must_use]
     pub const fn stops(self, way: Way) -> bool {
         match self {
-            Self::Suspended | Self::Ended => true,
+            Self::Suspended | Self::Ended | Self::Unconfirmed => true,
             // Whatever they got otherwise has nothing to do with that password.
             Self::TemporaryPassword => matches!(way, Way::Password | Way::PasswordGrant),
             // What they got before goes on with the level that it began with, and so does what a certificate gets without a browser.
             Self::FactorNotShown | Self::FactorMissing => {
-                matches!(way, Way::Password | Way::Certificate | Way::PasswordGrant)
+                matches!(way, Way::Password | Way::Certificate | Way::Provider | Way::PasswordGrant)
             }
             // They are asked when they sign in. No job of theirs waits for it.
-            Self::ProfileIncomplete => matches!(way, Way::Password | Way::Certificate | Way::Passkey),
+            Self::ProfileIncomplete => matches!(way, Way::Password | Way::Certificate | Way::Passkey | Way::Provider),
             // What they have goes on, so that they can sign. They get nothing new.
             Self::RulesUnsigned => match way {
                 Way::Password
                 | Way::Certificate
                 | Way::Passkey
+                | Way::Provider
                 | Way::PasswordGrant
                 | Way::CertificateGrant
                 | Way::AuthorizationCode
@@ -102,6 +105,7 @@ impl Obstacle {
         Ok(match self {
             Self::Suspended => person.row.status != Status::Active.stored(),
             Self::Ended => user::has_ended(&person.row, read.now()) && !ending::works_on(read, person)?,
+            Self::Unconfirmed => idm::is_unconfirmed(read, person)?,
             Self::TemporaryPassword => password::is_temporary(read, &person.key.0, person.key.1)?,
             Self::FactorNotShown => !factor::get(read, &person.key.0, person.key.1)?.is_empty(),
             Self::FactorMissing => {
@@ -153,7 +157,13 @@ pub fn between(read: &impl Read, person: &Stored<Users>, way: Way) -> Result<Opt
 /// When storage fails.
 pub fn after(read: &impl Read, person: &Stored<Users>, proved: &[Amr]) -> Result<Option<Obstacle>, Abort> {
     let way = Way::of_proof(*proved.first().ok_or_else(|| Abort::corrupt("a sign-in without a proof"))?);
-    let is_met = |obstacle| obstacle == Obstacle::FactorNotShown && Amr::are_two_factors(proved);
+    // A provider may have checked a factor of somebody who has none here.
+    let by_provider = way == Way::Provider && proved.contains(&Amr::UserVerified);
+    let is_met = |obstacle| match obstacle {
+        Obstacle::FactorNotShown => Amr::are_two_factors(proved),
+        Obstacle::FactorMissing => by_provider,
+        _ => false,
+    };
     first(read, None, person, |obstacle| obstacle.stops(way) && !is_met(obstacle))
 }
 
@@ -212,6 +222,7 @@ impl fmt::Display for Stopped {
         match self.by {
             // INDIGO's text.
             Obstacle::Suspended | Obstacle::Ended => write!(f, "User {name} is not active."),
+            Obstacle::Unconfirmed => write!(f, "User {name} has to sign in again at their identity provider."),
             Obstacle::TemporaryPassword => {
                 write!(f, "User {name} has a temporary password: it has to be replaced at the login page first.")
             }

@@ -92,6 +92,9 @@ impl Scene {
         match obstacle {
             Obstacle::Suspended => person(&|row| row.status = Status::Suspended.stored()),
             Obstacle::Ended => person(&|row| row.end_time_ms = 1),
+            Obstacle::Unconfirmed => person(&|row| {
+                row.managed = Some(Box::new(user::Managed { manager: "gone".into(), ..user::Managed::default() }));
+            }),
             Obstacle::TemporaryPassword => self.world().commit(|tx| {
                 let row = tx.get::<Passwords>(&at).unwrap().unwrap().row;
                 tx.put::<Passwords>(at.clone(), crate::password::Password { temporary: true, ..row }).unwrap().unwrap();
@@ -144,6 +147,15 @@ impl Scene {
                 let (realm, new) = (world.realm(), self.new_session(Amr::Certificate));
                 let done = world.decided(|tx| {
                     with_certificate(tx, &realm, &self.certificate, &new, None, &Caller::anonymous(None, ""))
+                });
+                matches!(done, Ok(Progress::SignedIn(_)))
+            }),
+            Way::Provider => Box::new(move || {
+                let (realm, new) = (world.realm(), self.new_session(Amr::External));
+                let (by, nobody) = (crate::ManagerId::parse("lab").unwrap(), Caller::anonymous(None, ""));
+                let done = world.decided(|tx| {
+                    let anna = user::get(tx, &vo(), ANNA)?.unwrap();
+                    crate::signin::with_provider(tx, &realm, (anna, &by), &new, None, &nobody)
                 });
                 matches!(done, Ok(Progress::SignedIn(_)))
             }),

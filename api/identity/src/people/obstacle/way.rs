@@ -16,6 +16,8 @@ listed! {
         Certificate "certificate",
         /// They sign in with a passkey alone.
         Passkey "passkey",
+        /// They sign in at another provider.
+        Provider "provider",
         /// They prove their password or do what is missing, before they have a session.
         PendingSignIn "pending-sign-in",
         /// They set a password by a one-time link.
@@ -62,6 +64,7 @@ impl Way {
     pub(crate) const fn of_proof(amr: Amr) -> Self {
         match amr {
             Amr::Password | Amr::OneTimePassword => Self::Password,
+            Amr::External => Self::Provider,
             Amr::Certificate => Self::Certificate,
             Amr::Passkey | Amr::UserVerified => Self::Passkey,
         }

@@ -20,8 +20,8 @@ use crate::restore::HeldEndDate;
 use crate::role::GivenRole;
 use crate::session::{Amr, Evidence, Session};
 use crate::user::{
-    Address, Attribute, Certificate, Email, Enterprise, Label, LinkedIdentity, Name, Phone, Photo, Provenance, Role,
-    SshKey, Status, User,
+    Address, Attribute, Certificate, Email, Enterprise, Label, LinkedIdentity, Managed, Name, Phone, Photo, Provenance,
+    Role, SshKey, Status, User,
 };
 
 /// A value as the person reads it.
@@ -150,7 +150,9 @@ shown! {
         preferred_language, locale, timezone, emails, phones, addresses, photos, external_id, attributes, labels,
         administrator, reader, certificates, ssh_keys, linked, service_account, affiliation, aup_signed_ms, created_ms,
         modified_ms, status_changed_ms, enterprise, roles, entitlements, assurance, website, gender, birthdate,
+        managed = managed.as_deref().map_or(Value::Null, Shown::shown),
     }
+    Managed { manager, external_id, login, fields, groups, suspended, vouched_ms, - provisioned suspended_here read_ms }
     Name { given, family, middle, prefix, suffix, formatted, }
     Email { value, kind, display, primary, verified, provenance = source(*provenance), }
     Phone { value, kind, display, primary, }
@@ -194,7 +196,7 @@ shown! {
     ClientOwner { since_ms, }
     GivenValue { field, value, }
     RegistrationRequest {
-        user_name, given_name, family_name, email, notes, values, certificate, labels, language, groups, created_ms,
+        user_name, given_name, family_name, email, notes, values, certificate, account_elsewhere, labels, language, groups, created_ms,
         changed_ms, ends_ms, proved, reason,
         - invitation account status link message member decided_by
     }

@@ -102,6 +102,8 @@ fn every_setting_goes_into_the_record_and_comes_out_again() {
         cluster_health: Some(true),
         second_factor_for: Some("everybody".into()),
         second_factor_groups: Some(group.id.to_string()),
+        passwords_for_administrators_only: Some(true),
+        hide_password_form: Some(true),
     };
     let row = patched(&world, &set(all.clone())).unwrap().row;
     let settings = row.settings().unwrap();

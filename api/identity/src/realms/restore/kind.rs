@@ -173,6 +173,15 @@ const EVENTS: &[(&str, Effect)] = &[
     ("group_request.withdraw", Neither),
     ("held_end_date.drop", Neither),
     ("held_end_date.hold", Neither),
+    // No SCIM key counts after a restore.
+    ("idm.add_key", Neither),
+    ("idm.agree", Neither),
+    ("idm.create", Neither),
+    ("idm.delete", Neither),
+    ("idm.groups_missing", Neither),
+    ("idm.remove_key", Neither),
+    ("idm.sync", Neither),
+    ("idm.update", Neither),
     ("invitation.accept", Neither),
     ("invitation.allow", Neither),
     ("invitation.claim", Neither),
@@ -251,6 +260,7 @@ const EVENTS: &[(&str, Effect)] = &[
     ("user.remove_password", Takes(&[Kind::Password])),
     ("user.restore", GivesBack(&[Kind::Suspension])),
     ("user.set_end_time", Takes(&[Kind::EndTime])),
+    ("user.set_manager", Neither),
     ("user.set_password", Takes(&[Kind::Password])),
     ("user.suspend", Takes(&[Kind::Suspension])),
     ("user.unlink_identity", Takes(&[Kind::Identity])),
@@ -320,7 +330,7 @@ mod tests {
     fn the_table_has_every_event_of_the_domain_and_no_other() {
         let mut code = String::new();
         let records = Regex::new(r"\brecord\(\s*tx\b").unwrap();
-        for crate_of_domain in ["src", "../enrolment/src"] {
+        for crate_of_domain in ["src", "../enrolment/src", "../directory/src"] {
             recording(&Path::new(env!("CARGO_MANIFEST_DIR")).join(crate_of_domain), &records, &mut code);
         }
         let literal = Regex::new(r#""([a-z_]+\.[a-z_]+|refused)""#).unwrap();

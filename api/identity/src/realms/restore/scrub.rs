@@ -213,7 +213,12 @@ pub fn scrub(tx: &mut Tx<'_>, step: &ScrubStep) -> Result<(), Abort> {
                     // The address of a help desk is often somebody's own.
                     let row = Realm { support_mail: String::new(), support_url: String::new(), ..stored.row };
                     // Nobody in the copy has a second factor, or gets the mail for their first one.
-                    let row = Realm { second_factor_for: 0, second_factor_groups: String::new(), ..row };
+                    let row = Realm {
+                        second_factor_for: 0,
+                        second_factor_groups: String::new(),
+                        passwords_for_administrators_only: false,
+                        ..row
+                    };
                     tx.put::<Realms>(key.clone(), row)?.map_err(taken)?;
                 }
             }

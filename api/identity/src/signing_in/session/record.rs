@@ -21,17 +21,21 @@ pub enum Amr {
     Passkey,
     /// By the PIN, finger or face that a passkey checked before it signed: `mfa`, since that makes it two factors in one.
     UserVerified,
+    /// At another provider: `ext`, as INDIGO IAM calls it. With [`Self::UserVerified`] if that has checked two factors.
+    External,
 }
 
 impl Amr {
-    const ALL: [Self; 5] =
-        [Self::Password, Self::Certificate, Self::OneTimePassword, Self::Passkey, Self::UserVerified];
+    const ALL: [Self; 6] =
+        [Self::Password, Self::Certificate, Self::OneTimePassword, Self::Passkey, Self::UserVerified, Self::External];
 
     /// Whether these together are two factors.
     #[must_use]
     pub fn are_two_factors(methods: &[Self]) -> bool {
         let has = |some: &[Self]| some.iter().any(|one| methods.contains(one));
-        has(&[Self::Password, Self::Certificate, Self::UserVerified]) && has(&[Self::OneTimePassword, Self::Passkey])
+        let first = has(&[Self::Password, Self::Certificate, Self::UserVerified, Self::External]);
+        (first && has(&[Self::OneTimePassword, Self::Passkey]))
+            || (has(&[Self::External]) && has(&[Self::UserVerified]))
     }
 
     /// As it stands in the `amr` claim.
@@ -43,6 +47,7 @@ impl Amr {
             Self::OneTimePassword => "otp",
             Self::Passkey => "pop",
             Self::UserVerified => "mfa",
+            Self::External => "ext",
         }
     }
 
@@ -53,6 +58,7 @@ impl Amr {
             Self::OneTimePassword => 3,
             Self::Passkey => 4,
             Self::UserVerified => 5,
+            Self::External => 6,
         }
     }
 

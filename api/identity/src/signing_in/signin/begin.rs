@@ -10,11 +10,10 @@ use super::counter::{ACCOUNT_FRESH, Kind, PAIR_FREE};
 use super::counters::{Account, Counter, network};
 use super::device::{DeviceId, DeviceToken};
 use crate::access::{Allowed, Caller};
-use crate::ids::{RealmId, UserId};
+use crate::ids::{ManagerId, RealmId, UserId};
 use crate::obstacle::{self, Way};
 use crate::password::{self, PasswordHash};
-use crate::user;
-use crate::{Decided, refuse};
+use crate::{Decided, idm, refuse, user};
 
 /// Too many attempts: this one was not counted, and its password must not be verified. The answer is the same whether
 /// or not the account exists and the password is right.
@@ -43,12 +42,48 @@ pub struct Attempt {
 #[derive(Clone, Debug)]
 pub(super) struct Candidate {
     pub(super) user: UserId,
-    pub(super) hash: PasswordHash,
-    pub(super) revision: Revision,
-    temporary: bool,
+    pub(super) password: Password,
+}
+
+/// Where a candidate's password is.
+#[derive(Clone, Debug)]
+pub(super) enum Password {
+    Here { hash: PasswordHash, revision: Revision, temporary: bool },
+    Elsewhere(ManagerId),
+}
+
+/// Who can tell whether the password of an attempt is right.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Checker<'a> {
+    /// [`Attempt::hash`].
+    Hash,
+    /// The identity manager of this person.
+    Manager(&'a ManagerId, UserId),
+    /// Nobody here has this name, but a directory may know it.
+    AnyManager,
 }
 
 impl Attempt {
+    /// Who can tell whether its password is right.
+    #[must_use]
+    pub const fn checker(&self) -> Checker<'_> {
+        match &self.candidate {
+            Ok(Candidate { user, password: Password::Elsewhere(manager) }) => Checker::Manager(manager, *user),
+            Err(SignInRefused::UnknownUser) => Checker::AnyManager,
+            _ => Checker::Hash,
+        }
+    }
+
+    /// Notes whom an identity manager has found by this attempt's name. It counts only if they are that manager's.
+    pub fn is_of(&mut self, manager: &ManagerId, user: UserId) {
+        self.candidate = Ok(Candidate { user, password: Password::Elsewhere(manager.clone()) });
+    }
+
+    /// The identity manager that checks its password.
+    pub(super) const fn manager(&self) -> Option<&ManagerId> {
+        if let Checker::Manager(manager, _) = self.checker() { Some(manager) } else { None }
+    }
+
     /// The user whom the login names, if they can sign in with a password. Refusals are counted under this id.
     #[must_use]
     pub fn user(&self) -> Option<UserId> {
@@ -58,14 +93,18 @@ impl Attempt {
     /// Whether this password may replace the present one, once that was verified: a temporary one may not stay.
     #[must_use]
     pub fn may_become(&self, present: &str, new: &str) -> bool {
-        let temporary = self.candidate.as_ref().is_ok_and(|candidate| candidate.temporary);
+        let temporary =
+            matches!(self.candidate, Ok(Candidate { password: Password::Here { temporary: true, .. }, .. }));
         !temporary || !password::is_same(present, new)
     }
 
-    /// The hash to verify the password against. If nobody can sign in with this login, it is a dummy of the same cost.
+    /// The hash to verify the password against. If none is kept for this login, it is a dummy of the same cost.
     #[must_use]
     pub fn hash(&self) -> PasswordHash {
-        self.candidate.as_ref().map_or_else(|_| password::dummy(), |candidate| candidate.hash.clone())
+        match &self.candidate {
+            Ok(Candidate { password: Password::Here { hash, .. }, .. }) => hash.clone(),
+            _ => password::dummy(),
+        }
     }
 }
 
@@ -144,13 +183,17 @@ fn candidate(
         return Ok(Err(SignInRefused::UnknownUser));
     };
     let user = stored.key.1;
+    // It is asked even about somebody whom it has suspended: it may have changed its mind.
+    if let Some(manager) = idm::checker_of(read, &stored)? {
+        return Ok(Ok(Candidate { user, password: Password::Elsewhere(manager) }));
+    }
     if let Some(obstacle) = obstacle::between(read, &stored, Way::PendingSignIn)? {
         return Ok(Err(SignInRefused::Stopped(obstacle)));
     }
     Ok(match password::stored(read, realm, user)? {
         Some((hash, revision)) => {
             let temporary = password::is_temporary(read, realm, user)?;
-            Ok(Candidate { user, hash, revision, temporary })
+            Ok(Candidate { user, password: Password::Here { hash, revision, temporary } })
         }
         None => Err(SignInRefused::NoPassword),
     })

@@ -101,6 +101,6 @@ pub fn with_certificate(
         last_login::remember(tx, &realm.key, id)?;
     }
     let device = device.map(|text| DeviceToken::open(tx, &realm.key, id, text)).transpose()?.flatten();
-    let arrived = Arrived { person, before, missing, device, certificate: Some(certificate) };
+    let arrived = Arrived { person, before, missing, device, certificate: Some(certificate), manager: None };
     Ok(TxDecision::Commit(Ok(enter(tx, realm, arrived, new, caller)?)))
 }

@@ -2,15 +2,16 @@
 
 use raft_store_core::{Abort, Stored, Tx, TxDecision};
 
-use super::begin::{Attempt, Candidate};
+use super::begin::{Attempt, Candidate, Password};
 use super::enter::{Arrived, NewSession, Progress, enter};
 use super::{counters, last_login};
 use crate::access::Caller;
 use crate::obstacle::{self, Obstacle, Way};
 use crate::password::{self, PasswordHash};
 use crate::realm::Realms;
+use crate::role::{self, Role};
 use crate::user::{self, Users};
-use crate::{Decided, refuse};
+use crate::{Decided, idm, refuse};
 
 /// Why nobody is signed in. For logs only: the user gets the same answer for each.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -24,6 +25,9 @@ pub enum SignInRefused {
     /// They have no password.
     #[error("user has no password")]
     NoPassword,
+    /// Only administrators sign in with a password that is kept here.
+    #[error("passwords are for administrators only")]
+    OnlyAdministrators,
     /// The password is wrong.
     #[error("password wrong")]
     WrongPassword,
@@ -57,7 +61,7 @@ pub(crate) fn prove(
     proof: &Proof,
     way: Way,
 ) -> Result<Result<Proved, SignInRefused>, Abort> {
-    let Candidate { user: id, revision, .. } = match &attempt.candidate {
+    let Candidate { user: id, password: kept } = match &attempt.candidate {
         Ok(candidate) => candidate,
         Err(refused) => return Ok(Err(*refused)),
     };
@@ -69,10 +73,20 @@ pub(crate) fn prove(
     if let Some(obstacle) = obstacle::between(tx, &person, Way::PendingSignIn)? {
         return Ok(Err(SignInRefused::Stopped(obstacle)));
     }
-    match password::stored(tx, &realm.key, id)? {
-        Some((_, now)) if now == *revision => {}
-        Some(_) => return Ok(Err(SignInRefused::Changed)),
-        None => return Ok(Err(SignInRefused::NoPassword)),
+    if idm::checker_of(tx, &person)?.as_ref() != attempt.manager() {
+        return Ok(Err(SignInRefused::Changed));
+    }
+    if let Password::Here { revision, .. } = kept {
+        match password::stored(tx, &realm.key, id)? {
+            Some((_, now)) if now == *revision => {}
+            Some(_) => return Ok(Err(SignInRefused::Changed)),
+            None => return Ok(Err(SignInRefused::NoPassword)),
+        }
+        if realm.row.passwords_for_administrators_only
+            && !role::of_person(tx, &realm.key, &person)?.iter().any(|held| held.role == Role::Administrator)
+        {
+            return Ok(Err(SignInRefused::OnlyAdministrators));
+        }
     }
     let missing = obstacle::between_in(tx, &realm.row, &person, way)?;
     if let Some(hash) = &proof.rehash {
@@ -103,6 +117,7 @@ pub fn complete(
         Ok(proved) => proved,
         Err(refused) => return refuse(refused),
     };
-    let arrived = Arrived { person, before, missing, device: attempt.device, certificate: None };
+    let (device, manager) = (attempt.device, attempt.manager());
+    let arrived = Arrived { person, before, missing, device, certificate: None, manager };
     Ok(TxDecision::Commit(Ok(enter(tx, realm, arrived, new, caller)?)))
 }

@@ -6,6 +6,7 @@ use serde_json::{Map, Value, json};
 use super::device::{DeviceId, DeviceToken};
 use super::last_login;
 use crate::access::{Allowed, Caller};
+use crate::ids::ManagerId;
 use crate::obstacle::Obstacle;
 use crate::opaque::TokenHash;
 use crate::pending::{self, PendingSignIn};
@@ -57,6 +58,8 @@ pub(super) struct Arrived<'a> {
     pub(super) device: Option<DeviceId>,
     /// The certificate that signed them in.
     pub(super) certificate: Option<&'a CertificateIdentity>,
+    /// The identity manager that vouched for them.
+    pub(super) manager: Option<&'a ManagerId>,
 }
 
 fn names(methods: &[Amr]) -> Value {
@@ -83,7 +86,11 @@ pub(super) fn enter(
         ..PendingSignIn::default()
     };
     pending::begin(tx, &realm.key, new.seed.hash, row)?;
-    let changes = json!({ "missing": missing.name(), "amr": names(&new.seed.amr) });
+    let mut changes = Map::new();
+    changes.insert("missing".into(), missing.name().into());
+    changes.insert("amr".into(), names(&new.seed.amr));
+    changes.extend(arrived.manager.map(|id| ("identity_manager".into(), id.as_str().into())));
+    let changes = Value::Object(changes);
     Allowed::proven(&realm.key, &caller.as_user(user)).record(tx, "sign_in.incomplete", &user.to_string(), changes)?;
     Ok(Progress::Missing(missing))
 }
@@ -102,7 +109,7 @@ pub(crate) fn resume(
     let before = last_login::last_login(tx, &realm.key, id)?;
     last_login::remember(tx, &realm.key, id)?;
     let device = device.map(|text| DeviceToken::open(tx, &realm.key, id, text)).transpose()?.flatten();
-    let arrived = Arrived { person, before, missing: None, device, certificate: None };
+    let arrived = Arrived { person, before, missing: None, device, certificate: None, manager: None };
     begin_session(tx, realm, arrived, (new, evidence), caller)
 }
 
@@ -123,6 +130,7 @@ fn begin_session(
     if arrived.device.is_none() && before.is_some() {
         changes.insert("new_browser".into(), true.into());
     }
+    changes.extend(arrived.manager.map(|id| ("identity_manager".into(), id.as_str().into())));
     if let Some(certificate) = arrived.certificate {
         let names = json!({ "subject": certificate.subject.as_str(), "issuer": certificate.issuer.as_str() });
         changes.insert("certificate".into(), names);

@@ -1,4 +1,4 @@
-//! Signing in with a password, [a certificate](with_certificate) or [a passkey](with_passkey).
+//! Signing in with a password, [a certificate](with_certificate), [a passkey](with_passkey) or [a provider](with_provider).
 //!
 //! [`begin()`] counts the attempt, or refuses it, before the password is verified, so that parallel guesses at all
 //! replicas are all counted. Then the caller verifies the password against [`Attempt::hash`], and [`complete()`] begins
@@ -15,6 +15,7 @@ mod device;
 mod enter;
 pub(crate) mod last_login;
 mod passkey;
+mod provider;
 
 #[cfg(test)]
 mod certificate_test;
@@ -27,7 +28,7 @@ mod tests;
 #[cfg(test)]
 mod throttle_test;
 
-pub use begin::{Attempt, Throttled, begin};
+pub use begin::{Attempt, Checker, Throttled, begin};
 pub use certificate::{CertificateRefused, owner_of_certificate, takes_certificates, with_certificate};
 pub use change_password::{PasswordNotChanged, change_password};
 pub use complete::{Proof, SignInRefused, complete};
@@ -40,6 +41,7 @@ pub use device::{DEVICE_REMEMBERED, DeviceToken};
 pub use enter::{NewSession, Progress, SignedIn};
 pub use last_login::{LastLogin, LastLogins};
 pub use passkey::{PasskeyRefused, with_passkey};
+pub use provider::with_provider;
 
 pub(crate) use certificate::owner;
 pub(crate) use complete::{Proved, prove};

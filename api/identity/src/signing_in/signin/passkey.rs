@@ -60,6 +60,6 @@ pub fn with_passkey(
     }
     let device = device.map(|text| DeviceToken::open(tx, &realm.key, id, text)).transpose()?.flatten();
     let new = NewSession { seed: SessionSeed { amr, ..new.seed.clone() }, ..new.clone() };
-    let arrived = Arrived { person, before, missing, device, certificate: None };
+    let arrived = Arrived { person, before, missing, device, certificate: None, manager: None };
     Ok(TxDecision::Commit(Ok(enter(tx, realm, arrived, &new, caller)?)))
 }

@@ -359,6 +359,12 @@ impl AuthorizationRequest {
         self.0.state.as_deref()
     }
 
+    /// Whether the client says how long ago the person may have proved who they are.
+    #[must_use]
+    pub const fn wants_recent_sign_in(&self) -> bool {
+        self.0.max_age.is_some() || self.prompts().has(Prompt::Login)
+    }
+
     /// Whom the client expects to sign in, for the login page to fill in. Anybody can write anything here.
     #[must_use]
     pub fn login_hint(&self) -> Option<&str> {

@@ -78,6 +78,11 @@ pub(super) fn find(read: &impl Read, realm: &RealmId, token: &str) -> Result<Opt
     Ok(Some(Found { key, id, secret, place, family }))
 }
 
+/// The family of a token, whether or not the token still counts.
+pub(crate) fn family_of(read: &impl Read, realm: &RealmId, token: &str) -> Result<Option<RefreshFamily>, Abort> {
+    Ok(find(read, realm, token)?.map(|found| found.family.row))
+}
+
 /// Whether the token that was just replaced may still answer with its successor.
 pub(super) fn in_grace(read: &impl Read, family: &RefreshFamily, method: AuthMethod) -> bool {
     // Without a secret, whoever presents the token again may be an attacker: public clients get no grace.

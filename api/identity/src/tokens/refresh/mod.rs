@@ -17,6 +17,7 @@ mod token;
 mod tests;
 
 pub use held::{MAX_PAGE, NoSuchRefreshToken, end};
+pub(crate) use look::family_of;
 pub use look::{LiveRefresh, RefreshFault, look};
 pub use record::{ExchangedByUser, ExchangedOfUser, FamiliesByUser, FamiliesOfUser, RefreshFamilies, RefreshFamily};
 pub use redeem::{PresentedRefresh, RefreshError, Refreshed, redeem};

@@ -242,6 +242,16 @@ types! {
     "rules.sign_for" "AupSignedOnBehalfEvent" AUP Account "AUP signed on behalf of user {account}",
     "rules.ask_again" "AupSignatureDeletedEvent" AUP Account "User {account} has to sign the AUP again",
 
+    "idm.create" "IdentityManagerCreatedEvent" REALM None "Identity manager {object} created",
+    "idm.update" "IdentityManagerUpdatedEvent" REALM None "Identity manager {object} updated",
+    "idm.delete" "IdentityManagerDeletedEvent" REALM None "Identity manager {object} deleted",
+    "idm.add_key" "ScimKeyAddedEvent" REALM None "SCIM key made for identity manager {object}",
+    "idm.remove_key" "ScimKeyRemovedEvent" REALM None "SCIM key of identity manager {object} removed",
+    "idm.agree" "SuspensionsAgreedEvent" REALM None "Identity manager {object} may suspend many people at once",
+    "idm.sync" "IdentityManagerReadEvent" REALM None "Identity manager {object} read",
+    "idm.groups_missing" "GroupsMissingEvent" REALM None "Identity manager {object} named no groups at a sign-in",
+    "user.set_manager" "AccountMovedEvent" ACCOUNT Account "User {account} belongs to another identity manager",
+
     "realm.create" "RealmCreatedEvent" REALM None "Realm created",
     "realm.update" "RealmUpdatedEvent" REALM None "Realm updated",
     "letter.set" "MailTextSetEvent" REALM None "The text of the mail {object} replaced",
