@@ -7,6 +7,7 @@ to the domain, that no Rust file is too long, and that no more files need each o
     node, woadctl -> text-file, backup        api/*, woadctl -> wire        api/identity, woadctl -> fields
     api/pages, api/console -> api/frame -> api/http, api/enrolment
     node, api/* -> api/scim-resources -> api/identity        node, api/pages, api/iam, api/admin -> api/enrolment -> api/identity
+    node, api/* -> api/sources -> api/directory -> api/identity        api/sources -> api/http, outgoing
     node, api/*, woadctl -> attribute-certificates        node, api/* without identity, woadctl -> grid-certificates
 
 `raft-store` never names a user, `identity` never names HTTP, protocols never import each other, and the programs that look
@@ -32,6 +33,10 @@ ADMISSION = "woad-admission"
 TEXT_FILE = "woad-text-file"
 # How people join and leave: more of the domain, on top of identity.
 ENROLMENT = "woad-enrolment"
+# Identity managers: what their settings mean, and what becomes of what they say. More of the domain.
+DIRECTORY = "woad-directory"
+# Asks them.
+SOURCES = "woad-sources"
 # Requests to servers that others name.
 OUTGOING = "woad-outgoing"
 # Who presents a client certificate.
@@ -82,6 +87,8 @@ def allowed(name, folder, members):
         ATTRIBUTE_CERTIFICATES: set(),
         IDENTITY: {CORE, ATTRIBUTE_CERTIFICATES, FIELDS},
         ENROLMENT: {IDENTITY, CORE},
+        DIRECTORY: {IDENTITY, CORE, FIELDS},
+        SOURCES: {DIRECTORY, HTTP, IDENTITY, CORE, OUTGOING},
         SCIM_RESOURCES: {IDENTITY, CORE},
         FRAME: {HTTP, IDENTITY, ENROLMENT, CORE},
         HTTP: {IDENTITY, CORE, ADMISSION, OUTGOING, WIRE, GRID_CERTIFICATES},
@@ -102,7 +109,8 @@ def allowed(name, folder, members):
         protocols = {member for member, where in members.items() if where.startswith("api/")}
         return {STORE, CORE, ADMISSION, OUTGOING, TEXT_FILE, BACKUP} | certificates | protocols
     if folder.startswith("api/"):
-        return {HTTP, IDENTITY, ENROLMENT, FRAME, SCIM_RESOURCES, CORE, WIRE, ATTRIBUTE_CERTIFICATES, GRID_CERTIFICATES}
+        domain = {IDENTITY, ENROLMENT, DIRECTORY}
+        return domain | {HTTP, SOURCES, FRAME, SCIM_RESOURCES, CORE, WIRE, ATTRIBUTE_CERTIFICATES, GRID_CERTIFICATES}
     return None
 
 
@@ -137,7 +145,7 @@ def check_tables(root):
         r"\.\s*(get|find|all|scan|insert|put|put_blind|delete|touch|marker|epoch|open|seal)::<|\bwoad_identity::domain\b"
     )
     for folder in sorted(Path(root, "api").iterdir()):
-        if folder.name in {"identity", "enrolment", "http"}:
+        if folder.name in {"identity", "enrolment", "directory", "http"}:
             continue
         for path in sorted(folder.rglob("*.rs")):
             for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1):

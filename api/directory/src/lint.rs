@@ -1,0 +1,114 @@
+//! Personal data in the names of groups and attributes. Tokens carry these names, and whoever writes policies reads them.
+
+use std::sync::LazyLock;
+
+use raft_store_core::{Abort, View};
+use regex::Regex;
+use schemars::JsonSchema;
+use serde::Serialize;
+use woad_identity::access::{self, Right};
+use woad_identity::user::Name;
+use woad_identity::{Caller, GroupId, RealmId, domain};
+
+/// Groups that one call looks at.
+const PAGE: usize = 500;
+/// A group with this label is meant to be called as it is.
+const ACCEPTED: &str = "lint.ignore";
+
+static PATTERNS: LazyLock<Vec<(Regex, &str)>> = LazyLock::new(|| {
+    let all = [
+        (r"[^\s@:#]+@[^\s@]+\.[[:alpha:]]{2,}", "an e-mail address"),
+        // The United States', Italy's and the United Kingdom's.
+        (
+            r"(?i)(^|[^[:alnum:]])(\d{3}-\d{2}-\d{4}|[a-z]{6}\d{2}[a-z]\d{2}[a-z]\d{3}[a-z]|[a-z]{2}\d{6}[a-d])($|[^[:alnum:]])",
+            "a national id",
+        ),
+        (r"(^|[^[:alnum:]])(\+|0)([ .()-]*\d){8,14}($|[^[:alnum:]-])", "a telephone number"),
+        (r"(^|[^[:alnum:]-])\d{11,15}($|[^[:alnum:]])", "a personal number"),
+    ];
+    all.into_iter().filter_map(|(pattern, like)| Some((Regex::new(pattern).ok()?, like))).collect()
+});
+
+/// What kind of personal data a name looks like.
+#[must_use]
+pub fn looks_like(name: &str) -> Option<&'static str> {
+    // Entra ID names groups by their ids, which have rows of digits.
+    if GroupId::parse(name).is_ok() {
+        return None;
+    }
+    PATTERNS.iter().find(|(pattern, _)| pattern.is_match(name)).map(|(_, like)| *like)
+}
+
+/// A name that looks personal.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct Finding {
+    /// The group's full name.
+    pub group: String,
+    /// The name of its attribute; empty: the group's own name is meant.
+    pub attribute: String,
+    /// What it looks like.
+    pub looks_like: &'static str,
+}
+
+/// Looks at some groups of a realm, after `after`. Returns where to go on, too.
+///
+/// # Errors
+/// When the caller may not, or storage fails.
+pub fn groups(
+    view: &View<'_>,
+    realm: &RealmId,
+    after: Option<GroupId>,
+    caller: &Caller,
+) -> Result<(Vec<Finding>, Option<GroupId>), Abort> {
+    let seen = access::see(view, realm, caller, Right::ReadRealm)?;
+    let page = seen.groups(after, PAGE)?;
+    let mut findings = Vec::new();
+    for group in page.iter().filter(|group| group.row.labels.iter().all(|label| label.name != ACCEPTED)) {
+        let own = looks_like(&group.row.name).or(of_somebody(view, realm, &group.row.name)?).map(|like| ("", like));
+        let attributes =
+            group.row.attributes.iter().filter_map(|one| Some((one.name.as_str(), looks_like(&one.name)?)));
+        for (attribute, looks_like) in own.into_iter().chain(attributes) {
+            let group = seen.full_name(group.key.1)?.unwrap_or_default();
+            findings.push(Finding { group, attribute: attribute.to_owned(), looks_like });
+        }
+    }
+    Ok((findings, page.last().filter(|_| page.len() == PAGE).map(|last| last.key.1)))
+}
+
+fn of_somebody(view: &View<'_>, realm: &RealmId, name: &str) -> Result<Option<&'static str>, Abort> {
+    if domain::user::by_name(view, realm, name)?.is_some_and(|person| !person.row.service_account) {
+        return Ok(Some("somebody's user name"));
+    }
+    let words: Vec<&str> = name.split([' ', '.', '_', '-', ',']).filter(|word| !word.is_empty()).collect();
+    for pair in words.windows(2) {
+        let [given, family] = pair else { continue };
+        let name = Name { given: (*given).to_owned(), family: (*family).to_owned(), ..Name::default() };
+        if !domain::user::called_alike(view, realm, &name, 1)?.is_empty() {
+            return Ok(Some("somebody's name"));
+        }
+    }
+    Ok(None)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn personal_names_are_told_from_others() {
+        for (name, like) in [
+            ("team mira@lab.org", Some("an e-mail address")),
+            ("on-call +41 22 767 6111", Some("a telephone number")),
+            ("0227676111", Some("a telephone number")),
+            ("case 078-05-1120", Some("a national id")),
+            ("RSSMRA85T10A562S", Some("a national id")),
+            ("185057800608436", Some("a personal number")),
+            ("atlas-2024", None),
+            ("run 2026-12-25", None),
+            ("01234567-0123-4012-8012-012345678901", None),
+            ("urn:mace:egi.eu:group:vo:role=member#aai.egi.eu", None),
+        ] {
+            assert_eq!(looks_like(name), like, "{name}");
+        }
+    }
+}
