@@ -7,12 +7,13 @@ use woad_frame::error::Pages;
 use woad_http::{Answers, Routes, Services, Shape, edge};
 
 /// The routes of each protocol.
-fn routes() -> [Routes<Services>; 7] {
+fn routes() -> [Routes<Services>; 8] {
     [
         woad_oauth::routes(),
         woad_pages::routes(),
         woad_console::routes(),
         woad_scim::routes(),
+        woad_scim::routes_of_managers(),
         woad_iam::scim::routes(),
         woad_iam::routes(),
         woad_voms::routes(),

@@ -79,6 +79,15 @@ impl ClientCall {
             other => OAuthError::new(Code::InvalidRequest, other.to_string()).into(),
         })?;
         let credentials = Credentials::of(&incoming.parts.headers, &form).map_err(OAuthError::from)?;
+        Self::admitted(services, (incoming, realm), credentials, form).await
+    }
+
+    async fn admitted(
+        services: &Services,
+        (incoming, realm): (Incoming, Stored<Realms>),
+        credentials: Credentials,
+        form: Form,
+    ) -> Result<Self, Rejection> {
         // Each assertion differs: a client that lately had a right one at its address goes on there.
         let presented = credentials.secret.as_deref().or(credentials.work_once().then_some(ASSERTION));
         if let Some(secret) = presented {
@@ -116,6 +125,20 @@ impl<S: AsRef<Services> + Sync> Requirement<S> for TokenCall {
     async fn admit(state: &S, incoming: Incoming) -> Result<Self, Rejection> {
         let wrong_media = OAuthError::new(Code::InvalidRequest, RequestRejected::MediaType.to_string());
         ClientCall::take(state.as_ref(), incoming, wrong_media).await.map(Self)
+    }
+}
+
+/// A client's `GET`, with its credentials in the `Authorization` header. The query stands in the place of the form.
+pub struct QueryCall(pub ClientCall);
+
+impl<S: AsRef<Services> + Sync> Requirement<S> for QueryCall {
+    const REQUIRES: Requires = Requires::ClientCredentials;
+
+    async fn admit(state: &S, incoming: Incoming) -> Result<Self, Rejection> {
+        let realm = host::realm(state.as_ref(), &incoming.context, &incoming.parts).await.map_err(no_realm)?;
+        let query = incoming.query().map_err(|error| OAuthError::new(Code::InvalidRequest, error.to_string()))?;
+        let credentials = Credentials::of(&incoming.parts.headers, &Form::default()).map_err(OAuthError::from)?;
+        ClientCall::admitted(state.as_ref(), (incoming, realm), credentials, query).await.map(Self)
     }
 }
 

@@ -13,6 +13,10 @@ pub const PRE_LOGIN: Cookie = Cookie("__Host-woad-csrf");
 pub const SIGN_IN: Cookie = Cookie("__Host-woad-sign-in");
 /// By which the browser is known that has opened a pushed authorization request.
 pub const REQUEST: Cookie = Cookie("__Host-woad-request");
+/// What a browser keeps while its person signs in at another provider.
+pub const DEPARTURE: Cookie = Cookie("__Host-woad-departure");
+/// Who the person has proved to be there, while that is linked to no account.
+pub const ARRIVAL: Cookie = Cookie("__Host-woad-arrival");
 /// By which a browser that has signed in before is known.
 pub const DEVICE: Cookie = Cookie("__Host-woad-device");
 /// The language that somebody chose on our pages, as a BCP 47 tag.

@@ -156,6 +156,7 @@ pub struct Metrics {
     scim_ignored: IntCounterVec,
     client_keys: IntCounterVec,
     device_codes: IntCounterVec,
+    managers: IntCounterVec,
 }
 
 impl Metrics {
@@ -200,6 +201,10 @@ impl Metrics {
         registry.register(Box::new(device_codes.clone()))?;
         let help = "Attempts of programs and people to register a client, by outcome";
         let registrations = IntCounterVec::new(Opts::new("woad_client_registrations_total", help), &["outcome"])?;
+        let help = "What identity managers were asked or have sent, by outcome: done, refused, or failed, which the log explains";
+        let managers = Opts::new("woad_identity_manager_requests_total", help);
+        let managers = IntCounterVec::new(managers, &["realm", "manager", "what", "outcome"])?;
+        registry.register(Box::new(managers.clone()))?;
         registry.register(Box::new(registrations.clone()))?;
         registry.register(Box::new(scim_ignored.clone()))?;
         registry.register(Box::new(throttled.clone()))?;
@@ -224,7 +229,13 @@ impl Metrics {
             scim_ignored,
             client_keys,
             device_codes,
+            managers,
         })
+    }
+
+    /// Counts something that an identity manager was asked, or has sent. The manager must exist.
+    pub fn identity_manager(&self, (realm, manager): (&str, &str), what: &'static str, outcome: &'static str) {
+        self.managers.with_label_values(&[realm, manager, what, outcome]).inc();
     }
 
     /// Counts an answer. `route` is a template, never a path.

@@ -1,8 +1,11 @@
 //! The dependencies that every handler shares.
 
+use std::any::{Any, TypeId};
+use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
+use parking_lot::Mutex;
 use raft_store_core::{Done, Freshness, Request, Store, StoreError, Stored, Tx, TxDecision, View};
 use woad_admission::{Rates, Throttle};
 use woad_identity::RealmId;
@@ -101,6 +104,10 @@ pub struct Parts {
     pub certificates: Option<Arc<ClientCertificates>>,
     /// The keys that clients publish.
     pub client_keys: Arc<ClientKeys>,
+    /// Sends requests to other servers; `None`: none are sent.
+    pub outgoing: Option<Arc<Outgoing>>,
+    /// See [`Services::memory`].
+    memories: Arc<Mutex<BTreeMap<TypeId, Arc<dyn Any + Send + Sync>>>>,
 }
 
 impl Deref for Services {
@@ -141,6 +148,8 @@ impl Services {
             device_flow: Arc::default(),
             certificates: None,
             client_keys: Arc::new(ClientKeys::new(None, metrics.clone())),
+            outgoing: None,
+            memories: Arc::default(),
             metrics,
         }))
     }
@@ -159,11 +168,20 @@ impl Services {
         self
     }
 
-    /// Fetches the keys that clients publish.
+    /// Fetches the keys that clients publish, and asks identity managers.
     #[must_use]
     pub fn with_outgoing(mut self, outgoing: Arc<Outgoing>) -> Self {
-        self.client_keys = Arc::new(ClientKeys::new(Some(outgoing), self.metrics.clone()));
+        self.client_keys = Arc::new(ClientKeys::new(Some(Arc::clone(&outgoing)), self.metrics.clone()));
+        self.outgoing = Some(outgoing);
         self
+    }
+
+    /// This node's one value of a type, for crates above this one that keep something between requests.
+    #[must_use]
+    pub fn memory<T: Any + Default + Send + Sync>(&self) -> Arc<T> {
+        let mut all = self.memories.lock();
+        let kept = all.entry(TypeId::of::<T>()).or_insert_with(|| Arc::new(T::default()));
+        Arc::clone(kept).downcast().unwrap_or_default()
     }
 
     /// Tells pages how the cluster fares.

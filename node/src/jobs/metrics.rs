@@ -14,6 +14,7 @@ pub struct JobMetrics {
     pub(super) pending_deletions: IntGauge,
     pub(super) ending_certificates: IntGauge,
     pub(super) ends_waiting: IntGauge,
+    pub(super) manager_warnings: IntGauge,
     pub(super) outbox: OutboxMetrics,
 }
 
@@ -42,17 +43,29 @@ impl JobMetrics {
             "woad_ends_waiting",
             "People and clients that are not suspended or removed until somebody agrees, since they are many; counted by the leader, 0 elsewhere.",
         )?;
-        Ok(Self { steps, pending_deletions, ending_certificates, ends_waiting, outbox: OutboxMetrics::new()? })
+        let manager_warnings = IntGauge::new(
+            "woad_identity_manager_warnings",
+            "Things to see to at identity managers: secrets, keys and certificates that end within 30 days, failed and waiting synchronisations; counted by the leader, 0 elsewhere.",
+        )?;
+        Ok(Self {
+            steps,
+            pending_deletions,
+            ending_certificates,
+            ends_waiting,
+            manager_warnings,
+            outbox: OutboxMetrics::new()?,
+        })
     }
 
     /// The collectors to register.
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
-        let own: [Box<dyn Collector>; 4] = [
+        let own: [Box<dyn Collector>; 5] = [
             Box::new(self.steps.clone()),
             Box::new(self.pending_deletions.clone()),
             Box::new(self.ending_certificates.clone()),
             Box::new(self.ends_waiting.clone()),
+            Box::new(self.manager_warnings.clone()),
         ];
         own.into_iter().chain(self.outbox.collectors()).collect()
     }
@@ -67,6 +80,7 @@ impl JobMetrics {
         self.pending_deletions.set(0);
         self.ending_certificates.set(0);
         self.ends_waiting.set(0);
+        self.manager_warnings.set(0);
         self.outbox.count(&BTreeMap::new(), false);
     }
 

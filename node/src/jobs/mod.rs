@@ -5,6 +5,7 @@
 mod checkpoints;
 mod deletions;
 mod digests;
+mod directories;
 mod ending_certificates;
 mod ending_memberships;
 mod erasures;
@@ -58,6 +59,7 @@ const JOBS: &[Declared] = &[
     declare::<notices::Notices>(),
     declare::<lifecycles::Lifecycles>(),
     declare::<logouts::Logouts>(),
+    declare::<directories::Directories>(),
 ];
 
 /// A job of the node that leads. It is made anew each time that a node begins to lead, and knows nothing of earlier times

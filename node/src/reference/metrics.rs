@@ -48,6 +48,7 @@ fn families() -> prometheus::Result<BTreeMap<String, Family>> {
     http.certificate_sign_in("signed_in");
     http.registration(RegistrationOutcome::Registered);
     http.scim_ignored("User", 1);
+    http.identity_manager(("realm", "manager"), "token", "done");
     http.device_code(DeviceCodeStep::Asked);
     families.extend(families_of(&registry));
     Ok(families)

@@ -26,6 +26,11 @@ impl Unavailable {
         retry_after: Some(5),
         ..Self::new("starting", "This node is still making its lists of people and groups; ask again in some seconds")
     };
+    /// An identity manager has to be asked, and gives no answer.
+    pub const MANAGER: Self = Self {
+        retry_after: Some(10),
+        ..Self::new("identity-manager", "The identity manager does not answer, nothing happened")
+    };
     /// A resource that should always be available is not: randomness, a thread.
     pub(crate) const NOT_NOW: Self = Self::new("unavailable", "Not possible now, nothing happened");
 }

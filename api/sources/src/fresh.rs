@@ -1,0 +1,179 @@
+//! Asking a directory or an endpoint again before somebody gets new tokens.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use parking_lot::Mutex;
+use raft_store_core::{Abort, Freshness, Read as _, Stored, View};
+use woad_directory::{Kind, Person, Source, runs, setting};
+use woad_http::{RequestContext, Services};
+use woad_identity::UserId;
+use woad_identity::presented::Presented;
+use woad_identity::realm::Realms;
+use woad_identity::user::Managed;
+
+use crate::fault::Fault;
+use crate::ldap::{self, Looked, Wanted};
+use crate::remote::Remote;
+use crate::write::Asker;
+
+/// How long a manager that was not reached is left alone, so that no token waits for it.
+const REST: Duration = Duration::from_secs(10);
+/// People whose last answer is remembered. Whoever is forgotten is asked about again.
+const MAX_PEOPLE: usize = 100_000;
+
+/// Why somebody gets no token now.
+#[derive(Debug, thiserror::Error)]
+pub enum NotFresh {
+    /// Their directory does not list them any more.
+    #[error("The user's identity manager does not know them any more.")]
+    Gone,
+    /// Their manager can't be asked, and its last answer is too old.
+    #[error(transparent)]
+    Fault(#[from] Fault),
+}
+
+/// The last answer about one person.
+#[derive(Clone, Copy, Debug)]
+struct Last {
+    /// When it was asked for.
+    asked: Instant,
+    /// The same in cluster time.
+    asked_ms: u64,
+    /// Whether the person was there.
+    is_known: bool,
+}
+
+/// Locked while the manager is asked, so that other requests wait for the same answer.
+type Slot = Arc<tokio::sync::Mutex<Option<Last>>>;
+
+/// What one manager has answered at this node.
+#[derive(Default)]
+pub(crate) struct Answers {
+    people: Mutex<BTreeMap<UserId, Slot>>,
+    rests_until: Mutex<Option<Instant>>,
+}
+
+impl Answers {
+    fn slot(&self, user: UserId) -> Slot {
+        let mut people = self.people.lock();
+        if people.len() >= MAX_PEOPLE {
+            people.retain(|_, slot| Arc::strong_count(slot) > 1);
+        }
+        Arc::clone(people.entry(user).or_default())
+    }
+
+    /// Notes the answer that a sign-in has just brought.
+    pub(crate) fn note(&self, user: UserId, asked_ms: u64) {
+        if let Ok(mut last) = self.slot(user).try_lock() {
+            *last = Some(Last { asked: Instant::now(), asked_ms, is_known: true });
+        }
+    }
+
+    fn rests(&self) -> bool {
+        self.rests_until.lock().is_some_and(|until| Instant::now() < until)
+    }
+}
+
+/// Somebody whose manager can be asked.
+struct Due {
+    remote: Arc<Remote>,
+    user: UserId,
+    managed: Managed,
+    /// When an answer about them was last written down.
+    stored_ms: u64,
+    now_ms: u64,
+}
+
+fn due(
+    services: &Services,
+    view: &View<'_>,
+    realm: &Stored<Realms>,
+    presented: Presented<'_>,
+) -> Result<Option<Due>, Abort> {
+    let Some(person) = presented.person(view, realm, &services.keys)? else { return Ok(None) };
+    let remote = person.row.manager()?.map(|id| Remote::get(services, view, &realm.key, &id)).transpose()?.flatten();
+    let (Some(remote), Some(managed)) = (remote.filter(|remote| remote.source().can_be_asked()), person.row.managed)
+    else {
+        return Ok(None);
+    };
+    let source = remote.source();
+    let synchronised_ms = if source.has_endpoint() { 0 } else { runs::state(view, source)?.succeeded_ms };
+    let stored_ms = synchronised_ms.max(managed.vouched_ms).max(managed.read_ms);
+    Ok(Some(Due { user: person.key.1, managed: *managed, stored_ms, now_ms: view.now().0, remote }))
+}
+
+/// Asks, writes what has changed, and says whether the person is there.
+async fn ask(asker: &Asker<'_>, due: &Due) -> Result<bool, Fault> {
+    let (remote, source) = (&due.remote, due.remote.source());
+    if remote.answers.rests() || !source.is_on(setting::ENABLED) {
+        return Err(Fault::Resting);
+    }
+    let mut person = if source.kind == Kind::Ldap {
+        match ldap::look_up(remote, Wanted::known(source, &due.managed), None, due.now_ms).await? {
+            Looked::Found(said) => remote.mapping.person(&said).map_err(|why| Fault::Answer(why.to_string()))?,
+            // Only a synchronisation suspends them: it sees whether everybody is gone.
+            Looked::Nobody | Looked::WrongPassword => return Ok(false),
+        }
+    } else {
+        Person::known(&due.managed)
+    };
+    remote.complete(&mut person).await?;
+    // Somebody who was moved here by name may be found to be another.
+    Ok(asker.write(source, (&person, None), false, due.now_ms).await?.user == Some(due.user))
+}
+
+async fn renew(asker: &Asker<'_>, due: &Due, arrived: Instant) -> Result<(), NotFresh> {
+    let (remote, source) = (&due.remote, due.remote.source());
+    let slot = remote.answers.slot(due.user);
+    let mut last = slot.lock().await;
+    let is_fresh = |last: &Last| arrived.saturating_duration_since(last.asked) <= source.span(setting::MAX_AGE);
+    if !last.as_ref().is_some_and(is_fresh) {
+        let asked = Instant::now();
+        match ask(asker, due).await {
+            Ok(is_known) => {
+                remote.count("token", if is_known { "done" } else { "refused" });
+                *last = Some(Last { asked, asked_ms: due.now_ms, is_known });
+            }
+            Err(fault) => {
+                remote.failed("token", &fault);
+                if fault.is_outage() {
+                    *remote.answers.rests_until.lock() = Some(Instant::now() + REST);
+                }
+                let (answered_ms, keep_for) =
+                    (due.stored_ms.max(last.map_or(0, |it| it.asked_ms)), source.millis(setting::KEEP_FOR));
+                if fault.is_ours() || keep_for == 0 || answered_ms.saturating_add(keep_for) <= due.now_ms {
+                    return Err(fault.into());
+                }
+            }
+        }
+    }
+    if last.is_none_or(|last| last.is_known) { Ok(()) } else { Err(NotFresh::Gone) }
+}
+
+/// Brings the account up to date that a code or token is about, if its manager can be asked and its last answer is too old. What
+/// is presented is checked afterwards, by the transaction that redeems it.
+///
+/// # Errors
+/// See [`NotFresh`].
+pub async fn freshen(
+    services: &Services,
+    (context, realm): (&RequestContext, &Stored<Realms>),
+    presented: Presented<'_>,
+) -> Result<(), NotFresh> {
+    let (arrived, request) = (Instant::now(), context.request());
+    let any = |view: &View<'_>| Ok(Source::all(view, &realm.key)?.iter().any(Source::can_be_asked));
+    if !services.store.view(&request, Freshness::Local, any).await.map_err(Fault::from)?.answer {
+        return Ok(());
+    }
+    // On the heap, so that other realms' requests need no room for it.
+    Box::pin(async {
+        let asker = Asker::of(services, context);
+        match asker.view(Freshness::Linearizable, |view| due(services, view, realm, presented)).await? {
+            Some(due) => renew(&asker, &due, arrived).await,
+            None => Ok(()),
+        }
+    })
+    .await
+}

@@ -1,0 +1,29 @@
+//! Directories: LDAP version 3 over TLS, with what Active Directory does differently.
+//!
+//! `ldap3` panics at malformed answers, so all of it runs in tasks of their own. Referrals are never followed.
+
+mod connection;
+mod entry;
+mod filter;
+mod graph;
+mod person;
+mod pool;
+
+use tokio::task::JoinSet;
+
+pub(crate) use connection::{Connection, Pages};
+pub(crate) use filter::changed_since;
+pub(crate) use graph::Graph;
+pub(crate) use person::{Looked, Wanted, attributes, group_base, look_up, said};
+pub(crate) use pool::{Pool, connect};
+
+use crate::fault::Fault;
+
+/// Runs something in a task of its own, which ends when nobody waits for it any more.
+pub(crate) async fn apart<T: Send + 'static>(
+    work: impl Future<Output = Result<T, Fault>> + Send + 'static,
+) -> Result<T, Fault> {
+    let mut task = JoinSet::new();
+    task.spawn(work);
+    task.join_next().await.and_then(Result::ok).unwrap_or_else(|| Err(entry::malformed()))
+}

@@ -1,0 +1,21 @@
+//! Asks identity managers: directories, OpenID Connect and OAuth 2 providers, and web services that tell groups.
+//!
+//! No transaction waits for another server: a manager is asked first, and what it said is written afterwards by
+//! [`woad_directory`]. What a node keeps of a manager between requests is its [`Remote`].
+
+mod endpoint;
+mod fault;
+mod fresh;
+mod ldap;
+mod password;
+pub mod provider;
+mod remote;
+pub mod sync;
+pub mod trial;
+mod write;
+
+pub use fault::Fault;
+pub use fresh::{NotFresh, freshen};
+pub use password::prove;
+pub use remote::Remote;
+pub use write::Asker;

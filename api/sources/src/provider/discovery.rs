@@ -1,0 +1,100 @@
+//! A provider's addresses and keys. They are fetched when somebody needs them, never when a node starts.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use http::StatusCode;
+use parking_lot::Mutex;
+use woad_directory::provider::{Metadata, discovery_url};
+use woad_identity::client::KeySet;
+
+use crate::fault::Fault;
+use crate::remote::{Https, Remote};
+
+/// How long addresses and keys are kept.
+const KEPT: Duration = Duration::from_secs(300);
+/// How long a provider that gave no answer is left alone.
+const REST: Duration = Duration::from_secs(10);
+
+#[derive(Clone, Default)]
+struct Known {
+    /// The last that came.
+    metadata: Option<Arc<Metadata>>,
+    /// When it was last asked, and whether it answered.
+    asked: Option<(Instant, bool)>,
+}
+
+impl Known {
+    fn is_due(&self) -> bool {
+        self.asked.is_none_or(|(at, answered)| at.elapsed() >= if answered { KEPT } else { REST })
+    }
+}
+
+/// What this node knows of one provider.
+#[derive(Default)]
+pub(crate) struct Discovered {
+    known: Mutex<Known>,
+    /// Held while it is asked, so that others wait for the same answer.
+    asking: tokio::sync::Mutex<()>,
+    keys: Mutex<Option<(Instant, Arc<KeySet>)>>,
+}
+
+impl Remote {
+    async fn document(&self, url: &str) -> Result<bytes::Bytes, Fault> {
+        let answer = self.https(Https { url, ..Https::default() }).await?;
+        if answer.status == StatusCode::OK {
+            Ok(answer.body)
+        } else {
+            Err(Fault::Answer(format!("{url} answers {}", answer.status)))
+        }
+    }
+
+    /// Its addresses, as it tells them now.
+    pub(crate) async fn discover(&self) -> Result<Metadata, Fault> {
+        let Some(url) = discovery_url(self.source()) else { return Ok(Metadata::of_settings(self.source())) };
+        Metadata::parse(self.source(), &self.document(&url).await?).map_err(Fault::Answer)
+    }
+
+    /// Its addresses. The last ones count while it tells none.
+    ///
+    /// # Errors
+    /// When it has never told any.
+    pub async fn metadata(&self) -> Result<Arc<Metadata>, Fault> {
+        let known = || self.discovered.known.lock().clone();
+        if known().is_due() {
+            let _asking = self.discovered.asking.lock().await;
+            if known().is_due() {
+                let found =
+                    self.discover().await.inspect_err(|fault| self.failed("discovery", fault)).ok().map(Arc::new);
+                let asked = Some((Instant::now(), found.is_some()));
+                let metadata = found.or(known().metadata);
+                *self.discovered.known.lock() = Known { metadata, asked };
+            }
+        }
+        known().metadata.ok_or(Fault::Resting)
+    }
+
+    /// Whether it failed when it was last asked. Nobody waits for this: if that was long ago, it is asked again meanwhile.
+    #[must_use]
+    pub fn seems_down(self: &Arc<Self>) -> bool {
+        let known = self.discovered.known.lock().clone();
+        if known.is_due() && self.discovered.asking.try_lock().is_ok() {
+            let remote = Arc::clone(self);
+            tokio::spawn(async move { drop(remote.metadata().await) });
+        }
+        known.asked.is_some_and(|(_, answered)| !answered)
+    }
+
+    /// The keys that it published lately.
+    pub(super) fn kept_keys(&self) -> Option<Arc<KeySet>> {
+        self.discovered.keys.lock().clone().filter(|(at, _)| at.elapsed() < KEPT).map(|(_, keys)| keys)
+    }
+
+    /// The keys that it publishes now.
+    pub(crate) async fn keys(&self, metadata: &Metadata) -> Result<Arc<KeySet>, Fault> {
+        let keys = KeySet::parse(&String::from_utf8_lossy(&self.document(&metadata.jwks_uri).await?));
+        let keys = Arc::new(keys.map_err(|why| Fault::Answer(format!("the key set at {} {why}", metadata.jwks_uri)))?);
+        *self.discovered.keys.lock() = Some((Instant::now(), Arc::clone(&keys)));
+        Ok(keys)
+    }
+}

@@ -1,0 +1,12 @@
+//! OpenID Connect and OAuth 2 providers, as their client.
+
+mod arrive;
+mod client;
+mod discovery;
+mod introspection;
+mod redeem;
+
+pub use arrive::{NotWelcome, Welcome, arrive};
+pub use introspection::{Trusted, introspect, trusted_for};
+
+pub(crate) use discovery::Discovered;
