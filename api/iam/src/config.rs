@@ -1,8 +1,10 @@
 //! `GET /iam/config/…`: what pages need to know before anybody has signed in.
 
 use axum::Json;
+use raft_store_core::Freshness;
 use schemars::JsonSchema;
 use serde::Serialize;
+use woad_directory::{Source, setting};
 use woad_http::{IamError, PublicCall, Services};
 use woad_identity::realm::EditableField;
 
@@ -10,7 +12,7 @@ use crate::operation::{Operation, Operations};
 
 pub(crate) fn operations(all: Operations) -> Operations {
     let get = Operation::get;
-    all.public(&get("/iam/config/oidc/providers", "OpenID Connect providers to sign in with"), nothing)
+    all.public(&get("/iam/config/oidc/providers", "OpenID Connect providers to sign in with"), providers)
         .public(&get("/iam/config/saml/shortcuts", "SAML identity providers to sign in with"), nothing)
         .public(&get("/iam/config/saml/wayf-login-button", "The button for all other SAML providers"), button)
         .public(&get("/iam/config/privacy-policy", "The privacy policy"), privacy_policy)
@@ -24,7 +26,7 @@ pub(crate) fn operations(all: Operations) -> Operations {
 /// A button of the sign-in page.
 #[derive(Debug, Serialize, JsonSchema)]
 struct Button {
-    text: &'static str,
+    text: String,
     style: &'static str,
     visible: bool,
 }
@@ -44,13 +46,37 @@ struct Profile {
     editable_fields: Vec<&'static str>,
 }
 
-/// Woad has no sign-in by other providers yet.
+/// A provider at which people can sign in.
+#[derive(Debug, Serialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+struct Provider {
+    name: String,
+    issuer: String,
+    login_button: Button,
+}
+
+async fn providers(services: Services, call: PublicCall) -> Result<Json<Vec<Provider>>, IamError> {
+    let request = call.context.request();
+    let all = services.store.view(&request, Freshness::Local, |view| Source::providers(view, &call.realm.key)).await?;
+    let shown = |source: Source| Provider {
+        name: source.id.to_string(),
+        issuer: source.text(setting::ISSUER).to_owned(),
+        login_button: Button {
+            text: source.name().to_owned(),
+            style: "btn-login",
+            visible: source.is_on(setting::BUTTON),
+        },
+    };
+    Ok(Json(all.answer.into_iter().map(shown).collect()))
+}
+
+/// Woad has no sign-in by SAML.
 async fn nothing(_: Services, _: PublicCall) -> Result<Json<Vec<Button>>, IamError> {
     Ok(Json(Vec::new()))
 }
 
 async fn button(_: Services, _: PublicCall) -> Result<Json<Button>, IamError> {
-    Ok(Json(Button { text: "Sign in with SAML", style: "btn-login", visible: false }))
+    Ok(Json(Button { text: "Sign in with SAML".to_owned(), style: "btn-login", visible: false }))
 }
 
 async fn privacy_policy(_: Services, call: PublicCall) -> Result<Json<Link>, IamError> {

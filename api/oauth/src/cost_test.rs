@@ -76,7 +76,7 @@ async fn a_request_reads_this_many_keys_and_ranges() {
         ("introspection of a client's token", of(9, 0)),
         ("introspection of a user's token", of(16, 1)),
         ("userinfo", of(26, 2)),
-        ("refresh", of(23, 1)),
+        ("refresh", of(25, 1)),
         ("revocation", of(13, 0)),
     ];
     assert_eq!(read, expected);

@@ -209,6 +209,7 @@ fn every_route_says_what_it_requires() {
             "POST /par ClientCredentials",
             "POST /devicecode ClientCredentials",
             "POST /introspect ClientCredentials",
+            "GET /authorizations ClientCredentials",
             "POST /revoke ClientCredentials",
             "POST /iam/api/client-registration Anyone",
             "GET /iam/api/client-registration/{client} Anyone",

@@ -4,11 +4,13 @@ use axum::Json;
 use axum::response::{IntoResponse, Response};
 use http::StatusCode;
 use raft_store_core::{Abort, Freshness, Read, View};
-use woad_http::{ClientCall, Code, OAuthError, Services};
+use serde_json::{Value, json};
+use woad_http::{ClientCall, Code, OAuthError, Services, Unavailable};
 use woad_identity::client::AuthMethod;
 use woad_identity::client::registration::use_is_due;
 use woad_identity::ending::Whose;
-use woad_identity::token::{IntrospectRefused, Introspection, introspect};
+use woad_identity::token::{InactiveBecause, IntrospectRefused, Introspection, introspect};
+use woad_sources::provider::{self, Trusted};
 
 use crate::client::{NoClient, Proved, look_once, prove};
 
@@ -33,12 +35,19 @@ impl IntrospectError {
     }
 }
 
+/// What this node can say of a token.
+enum Said {
+    Own(Introspection),
+    /// Its issuer is asked. The client that asks us sees only tokens for itself, or all.
+    Foreign(Box<Trusted>, Option<String>),
+}
+
 fn answer(
     services: &Services,
     read: &impl Read,
     (realm, client): &Proved,
     token: &str,
-) -> Result<Result<Introspection, IntrospectError>, Abort> {
+) -> Result<Result<Said, IntrospectError>, Abort> {
     if client.method() == AuthMethod::None {
         return Ok(Err(IntrospectError::PublicClient));
     }
@@ -46,7 +55,14 @@ fn answer(
     if use_is_due(client.record(), read.now()) {
         services.uses.note(&realm.key, Whose::Client(client.id().clone()));
     }
-    Ok(introspect(read, realm, &services.keys, client, token)?.map_err(IntrospectError::from))
+    let said = introspect(read, realm, &services.keys, client, token)?;
+    if matches!(said, Ok(Introspection::Inactive(InactiveBecause::Fault(_))))
+        && let Some(trusted) = provider::trusted_for(services, read, realm, token)?
+    {
+        let audience = client.record().introspect_own_audience_only.then(|| client.id().to_string());
+        return Ok(Ok(Said::Foreign(Box::new(trusted), audience)));
+    }
+    Ok(said.map(Said::Own).map_err(IntrospectError::from))
 }
 
 /// Reads linearizably: no replica calls a token active that another has revoked.
@@ -65,7 +81,13 @@ pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Respo
     };
     services.count_call(&call);
     match answered.answer {
-        Ok(said) => {
+        Ok(Said::Foreign(trusted, audience)) => {
+            let said = Box::pin(provider::introspect(*trusted, token, audience.as_deref()))
+                .await
+                .map_err(Unavailable::from)?;
+            Ok(Json(said.map_or_else(|| json!({ "active": false }), Value::Object)).into_response())
+        }
+        Ok(Said::Own(said)) => {
             if let Introspection::Inactive(because) = &said {
                 tracing::debug!(%because, "token inactive");
             }

@@ -1,6 +1,7 @@
 //! OAuth 2.0 and OpenID Connect provider: discovery, keys, authorization, device codes, token, userinfo, introspection,
 //! revocation, registration of clients.
 
+mod authorizations;
 mod authorize;
 mod cached;
 mod client;
@@ -82,6 +83,7 @@ pub fn routes() -> Routes<Services> {
         .with(Route::post("/par", push::handle).with_cors())
         .with(Route::post("/devicecode", device_code::handle).with_cors())
         .with(Route::post("/introspect", introspect::handle).with_cors())
+        .with(Route::get("/authorizations", authorizations::handle))
         .with(Route::post("/revoke", revoke::handle).with_cors())
         .with(Route::post("/iam/api/client-registration", register::create).with_cors())
         .with(Route::get("/iam/api/client-registration/{client}", register::show).with_cors())

@@ -13,12 +13,20 @@ use crate::{RELEASES, folder, printed, text};
 
 /// What is another on purpose, since it was wrong: the release's file, as `154930f/surface/operators-openapi.json`, the text
 /// that stands there, and what should have stood there.
-const CORRECTED: [(&str, &str, &str); 1] = [(
-    "154930f/surface/indigo-openapi.json",
-    // Organisations say which fields people change.
-    r#","minItems":3,"maxItems":3}},"required":["editableFields"]"#,
-    r#"}},"required":["editableFields"]"#,
-)];
+const CORRECTED: [(&str, &str, &str); 2] = [
+    (
+        "154930f/surface/indigo-openapi.json",
+        // Organisations say which fields people change.
+        r#","minItems":3,"maxItems":3}},"required":["editableFields"]"#,
+        r#"}},"required":["editableFields"]"#,
+    ),
+    (
+        "154930f/surface/indigo-openapi.json",
+        // The list of OpenID providers was always empty. INDIGO IAM's entries are not buttons, but have one.
+        r##"{"$ref":"#/components/schemas/Button"}}}}},"default":{"$ref":"#/components/responses/Error"}}}},"/iam/config/saml/shortcuts""##,
+        r##"{"type":"object"}}}}},"default":{"$ref":"#/components/responses/Error"}}}},"/iam/config/saml/shortcuts""##,
+    ),
+];
 
 /// `woadctl` commands, each followed by its options.
 #[test]

@@ -269,7 +269,8 @@ async fn whom_one_node_suspends_gets_nowhere_at_another() -> Result<()> {
     let alice = ways.world.alice.clone();
     let reads = async || ways.gets_through("certificate", &alice, Held::Nothing).await.ok().filter(|in_| *in_);
     eventually("the authorities are read", READS, reads).await?;
-    for (number, way) in WAYS.lines().enumerate() {
+    // That one needs another server: see tests/tests/identity_managers.
+    for (number, way) in WAYS.lines().filter(|way| *way != "provider").enumerate() {
         // She alone has a certificate.
         let person = if way.starts_with("certificate") || way.starts_with("vo") {
             alice.clone()

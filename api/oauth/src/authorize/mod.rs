@@ -39,6 +39,8 @@ const RULES_PATH: &str = "/rules";
 const PATH: &str = "/authorize";
 /// The parameter that carries a pending request from page to page, as a continuation.
 const CONTINUE: &str = "continue";
+/// The issuer of the provider at which the client wants people to sign in (AARC-G061). The sign-in page reads it.
+const IDP_HINT: &str = "aarc_idp_hint";
 
 /// A failure of the server itself: the browser gets an error page, not a redirect to the client.
 #[derive(Debug, thiserror::Error)]
@@ -233,7 +235,15 @@ fn respond(services: &Services, call: &ParametersCall, next: Result<Next, NoAnsw
             tracing::info!(reason = %error, error = error.code(), "authorization refused");
             to_client(services.pages.as_ref(), &call.page, &url)
         }
-        Ok(Next::Onwards(path, text)) => see_other(&format!("{path}?{CONTINUE}={text}")),
+        Ok(Next::Onwards(path, text)) => {
+            let hint = call
+                .parameters
+                .iter()
+                .find(|(name, value)| path == LOGIN_PATH && name == IDP_HINT && value.len() <= MAX_LOGGED);
+            let mut address =
+                url::form_urlencoded::Serializer::for_suffix(format!("{path}?{CONTINUE}={text}"), path.len() + 1);
+            see_other(&address.extend_pairs(hint).finish())
+        }
         Ok(Next::Page(fault)) => {
             tracing::info!(reason = fault.name(), "authorization refused");
             if fault == PageFault::RedirectUri {

@@ -4,6 +4,8 @@ use axum::response::Response;
 use woad_http::{ClientCall, Services};
 use woad_identity::client::GrantType;
 use woad_identity::code::{self, PresentedCode};
+use woad_identity::presented::Presented;
+use woad_sources::freshen;
 
 use super::TokenRequest;
 use super::error::TokenError;
@@ -25,6 +27,7 @@ pub(super) async fn grant(
         secret: &secret,
     };
     let randoms = [services.random()?, services.random()?];
+    freshen(services, (&call.context, &call.realm), Presented::Code(presented.code)).await?;
     let done = take(
         services,
         call,

@@ -16,6 +16,7 @@ use woad_identity::refresh::RefreshError;
 use woad_identity::scope::{ScopeFault, ScopeRefused};
 use woad_identity::signin::Throttled;
 use woad_identity::token::{IdTokenError, InvalidExpiresIn, IssueRefused};
+use woad_sources::NotFresh;
 
 use super::certificate::NotExchanged;
 use crate::client::NoClient;
@@ -69,6 +70,8 @@ pub(super) enum TokenError {
     #[error(transparent)]
     Busy(#[from] PoolError),
     #[error(transparent)]
+    Manager(#[from] NotFresh),
+    #[error(transparent)]
     TooMany(#[from] TooMany),
     #[error(transparent)]
     IdToken(#[from] IdTokenError),
@@ -90,6 +93,7 @@ impl TokenError {
             Self::NotYetKnown
                 | Self::Store(_)
                 | Self::Busy(_)
+                | Self::Manager(NotFresh::Fault(_))
                 | Self::NoKey(_)
                 | Self::Sign(_)
                 | Self::Random(_)
@@ -142,13 +146,16 @@ impl TokenError {
                 // INDIGO's text.
                 OAuthError::new(Code::InvalidGrant, "Bad credentials")
             }
-            Self::Certificate(CertificateGrantError::SignIn(_)) => OAuthError::new(Code::InvalidGrant, text),
+            Self::Certificate(CertificateGrantError::SignIn(_)) | Self::Manager(NotFresh::Gone) => {
+                OAuthError::new(Code::InvalidGrant, text)
+            }
             Self::Password(PasswordGrantError::Grant(refused))
             | Self::Certificate(CertificateGrantError::Grant(refused)) => {
                 of_grant(&refused, client_id).unwrap_or_else(|| OAuthError::new(Code::InvalidGrant, text))
             }
             Self::TooMany(error) => error.into(),
             Self::Busy(error) => Unavailable::from(error).into(),
+            Self::Manager(NotFresh::Fault(fault)) => Unavailable::from(fault).into(),
             Self::TooFast => OAuthError::new(Code::SlowDown, text),
             Self::NotYetKnown => OAuthError::new(Code::AuthorizationPending, text),
             Self::IdToken(IdTokenError::NotPermitted | IdTokenError::Sign(_)) | Self::NoKey(_) | Self::Sign(_) => {

@@ -4,8 +4,10 @@ use axum::response::Response;
 use woad_http::{ClientCall, Services};
 use woad_identity::client::GrantType;
 use woad_identity::exchange::{self, PresentedExchange};
+use woad_identity::presented::Presented;
 use woad_identity::scope::ScopeList;
 use woad_identity::token::GrantId;
+use woad_sources::freshen;
 
 use super::error::TokenError;
 use super::person::{Redeemed, Whom, take};
@@ -53,6 +55,7 @@ pub(super) async fn grant(
         secret: &secret,
     };
     let randoms = [services.random()?, services.random()?];
+    freshen(services, (&call.context, &call.realm), Presented::AccessToken(presented.subject_token)).await?;
     let done = take(
         services,
         call,

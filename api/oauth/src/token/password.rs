@@ -11,6 +11,7 @@ use woad_identity::refusal::RefusalKind;
 use woad_identity::scope::ScopeList;
 use woad_identity::token::GrantId;
 use woad_identity::{Caller, UserId, realm, text};
+use woad_sources::{Asker, NotFresh};
 use zeroize::Zeroizing;
 
 use super::TokenRequest;
@@ -37,6 +38,7 @@ pub(super) async fn grant(
     };
     let randoms = [services.random()?, services.random()?];
 
+    let turn = services.passwords.turn().await?;
     let begun = act(services, call, |tx, (realm, client)| {
         let caller = Caller::client(client.id(), call.context.client(), call.context.id.as_ref());
         let begun = begin_password(tx, realm, client, login, &caller)?;
@@ -46,9 +48,10 @@ pub(super) async fn grant(
     if matches!(begun, Err(TokenError::Attempt(AttemptError::Throttled(_)))) {
         note(services, call, RefusalKind::SignInDelayed, None);
     }
-    let (attempt, client) = begun?;
+    let (mut attempt, client) = begun?;
     let at = call.context.request();
-    let proof = services.prove::<TokenError>(&at, &attempt, password).await?;
+    let (asker, whom) = (Asker::of(services, &call.context), (&call.realm.key, login));
+    let proof = woad_sources::prove(&asker, whom, (&mut attempt, turn), password).await.map_err(NotFresh::from)?;
     let presented = PresentedPassword { attempt: &attempt, proof: &proof, ask };
     let done = services.store.transact(&at, |tx| {
         let Some(realm) = realm::get(tx, &call.realm.key)? else {

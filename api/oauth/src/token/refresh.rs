@@ -3,8 +3,10 @@
 use axum::response::Response;
 use woad_http::{ClientCall, Services};
 use woad_identity::client::GrantType;
+use woad_identity::presented::Presented;
 use woad_identity::refresh::{self, PresentedRefresh};
 use woad_identity::scope::ScopeList;
+use woad_sources::freshen;
 
 use super::TokenRequest;
 use super::error::TokenError;
@@ -28,6 +30,7 @@ pub(super) async fn grant(
         seed: &seed,
     };
     let randoms = [services.random()?, services.random()?];
+    freshen(services, (&call.context, &call.realm), Presented::RefreshToken(presented.token)).await?;
     let done = take(
         services,
         call,

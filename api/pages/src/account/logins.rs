@@ -1,22 +1,81 @@
-//! `POST /account/logins/remove`: people unlink their accounts at other providers.
+//! `/account/logins/…`: people link and unlink their accounts at other providers.
 
 use axum::response::Response;
+use http::header::SET_COOKIE;
+use raft_store_core::Read as _;
+use woad_directory::provider::{self, Arrival};
 use woad_frame::menu::Place;
 use woad_frame::outcome::Outcome;
 use woad_frame::question::Question;
 use woad_frame::visitor::Visitor;
-use woad_http::Services;
-use woad_http::page::PageCall;
+use woad_http::page::{PageCall, PageFault};
+use woad_http::{Services, cookie};
 use woad_identity::user::{self, LinkedIdentity, UnlinkOwnError};
 
 use crate::error::PageError;
-use crate::html::around;
-use crate::page;
+use crate::html::{around, around_two};
+use crate::{come_back, login, page};
 
 const ISSUER: &str = "issuer";
 const SUBJECT: &str = "subject";
 
-/// Asks first: only an administrator can link it again.
+const LINK: &str = "/account/logins/link";
+
+/// The account that this browser has proved at a provider. Whoever signed in here long ago does so again first: a session that
+/// was left open must not be enough to gain a lasting way in.
+async fn arrival(visitor: &Visitor) -> Result<Arrival, PageError> {
+    let visit = &visitor.visit;
+    let (arrival, now) = visitor.read(|view| Ok((login::provider::arrival(visit, view)?, view.now()))).await?;
+    let arrival = arrival.ok_or_else(|| visit.fail(PageFault::Stale))?;
+    if !visitor.session.is_recent(now) {
+        let back = come_back::continuation(visit, LINK).await?;
+        return Err(PageError::instead(page::see_other(&format!("/login?continue={back}&done=again"))));
+    }
+    Ok(arrival)
+}
+
+async fn ask_to_link(visitor: &Visitor, arrival: &Arrival) -> Result<Response, PageError> {
+    let lang = visitor.lang();
+    let question = Question {
+        title: lang.with("provider-link-title", "provider", arrival.provider.as_str()),
+        words: vec![around_two(
+            lang,
+            "provider-link-words",
+            ("name", arrival.called()),
+            ("user", &visitor.session.user().row.user_name),
+        )],
+        submit: lang.text("provider-link-submit"),
+        action: LINK.to_owned(),
+        sure: arrival.account().subject,
+        back: "/account".to_owned(),
+        ..Question::default()
+    };
+    visitor.ask(Place::Account, question).await
+}
+
+/// `GET /account/logins/link`.
+pub(crate) async fn show_link(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visitor = Visitor::opening(services, call).await?;
+    ask_to_link(&visitor, &arrival(&visitor).await?).await
+}
+
+/// `POST /account/logins/link`.
+pub(crate) async fn link(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visitor = Visitor::sending(services, call).await?;
+    let (arrival, lang) = (arrival(&visitor).await?, visitor.lang());
+    if visitor.only_shows() || !visitor.is_sure(&arrival.account().subject) {
+        return ask_to_link(&visitor, &arrival).await;
+    }
+    let outcome = match visitor.transact(|tx| provider::link(tx, visitor.realm(), &arrival, &visitor.caller)).await? {
+        Ok(()) => Outcome::good(lang.with("provider-linked", "provider", arrival.provider.as_str())),
+        Err(_) => Outcome::bad(lang.with("provider-not-linked", "provider", arrival.provider.as_str())),
+    };
+    let mut response = visitor.tell("/account", outcome).await?;
+    response.headers_mut().extend(cookie::ARRIVAL.clear().map(|cookie| (SET_COOKIE, cookie)));
+    Ok(response)
+}
+
+/// `POST /account/logins/remove`. Asks first: it may be their usual way in.
 pub(crate) async fn unlink(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let sent = |name: &str| visitor.form().get(name).unwrap_or_default();

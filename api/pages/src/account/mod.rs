@@ -22,7 +22,7 @@ pub(crate) use email::{
     ask as ask_for_address, confirm as confirm_address, show as show_address, show_link as show_address_link,
 };
 pub(crate) use groups::{show as show_groups, submit as change_groups};
-pub(crate) use logins::unlink as unlink_login;
+pub(crate) use logins::{link as link_login, show_link as show_login_link, unlink as unlink_login};
 pub(crate) use password::change as change_password;
 pub(crate) use profile::{change as change_profile, show as show_profile};
 pub(crate) use sessions::{end as end_session, end_all as end_all_sessions};

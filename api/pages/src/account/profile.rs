@@ -182,6 +182,7 @@ pub(crate) async fn change(services: Services, call: PageCall) -> Result<Respons
     let refusal = match done.await? {
         Ok(()) => return Ok(page::see_other("/account?done=profile")),
         Err(UpdateUserError::Changed) => "profile-again",
+        Err(UpdateUserError::Owned(_)) => "provider-owned",
         Err(_) => "register-wrong",
     };
     draw(&visitor, (StatusCode::CONFLICT, Some(lang.text(refusal))), Faults::none()).await

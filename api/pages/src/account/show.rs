@@ -21,6 +21,8 @@ use super::sessions::SessionLine;
 use crate::error::PageError;
 use crate::factor::OwnFactors;
 use crate::faults::Faults;
+use crate::html::plain;
+use crate::login::provider::{self, Button};
 use crate::rules::standing;
 use crate::shell::Shell;
 use crate::{certificate, new_password, page, support};
@@ -48,6 +50,8 @@ struct AccountTemplate {
     identities: Vec<IdentityLine>,
     /// Whether the certificate of this browser can be linked.
     can_link: bool,
+    /// The providers at which an account can be linked.
+    providers: Vec<Button>,
     sessions: Vec<SessionLine>,
     hint: String,
     /// Whom somebody without a password asks for one.
@@ -122,16 +126,21 @@ fn template(visitor: &Visitor, view: &View<'_>) -> Result<AccountTemplate, Abort
         can_move: new_address::is_offered(&realm.row),
         factors: factor::are_available(view).then_some(OwnFactors::of(lang, &seen.factors(id)?)),
         identities: identities::lines(lang, &user.row, view.now()),
+        providers: provider::buttons(&visitor.visit, view, None)?,
         can_link: signin::takes_certificates(view) && certificate::offered(visit).is_some(),
         sessions: seen.sessions(id)?.iter().map(|stored| SessionLine::of(lang, stored, session, view.now())).collect(),
         hint: new_password::hint(lang, &realm.row),
-        ask: support::ask(
-            lang,
-            &realm.row,
-            &shell.organisation,
-            "account-password-none",
-            "account-password-none-general",
-        ),
+        ask: if session.user().row.managed.is_some() {
+            plain(&lang.text("provider-password"))
+        } else {
+            support::ask(
+                lang,
+                &realm.row,
+                &shell.organisation,
+                "account-password-none",
+                "account-password-none-general",
+            )
+        },
         shell: Shell { outcome: shell.outcome.or_else(|| done(visitor)), ..shell },
     })
 }

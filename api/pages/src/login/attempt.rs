@@ -9,6 +9,7 @@ use woad_identity::realm;
 use woad_identity::refusal::RefusalKind;
 use woad_identity::session::{Amr, SessionSeed};
 use woad_identity::signin::{self, Attempt, NewSession, Progress, Proof, SignInRefused, Throttled};
+use woad_sources::Asker;
 use zeroize::Zeroizing;
 
 use crate::error::PageError;
@@ -23,6 +24,8 @@ pub(super) enum NotSignedIn {
     Refused(#[from] SignInRefused),
     #[error("realm is gone")]
     RealmGone,
+    #[error("an identity manager gives no answer")]
+    ManagerDown,
 }
 
 /// Counts an attempt, before its password is verified.
@@ -32,7 +35,7 @@ pub(crate) async fn begin(visit: &Visit, login: &str) -> Result<Result<Attempt, 
     visit.transact(|tx| signin::begin(tx, &visit.call.realm.key, login, device, &caller)).await
 }
 
-/// Verifies the password.
+/// Verifies a password that is kept here.
 pub(crate) async fn prove(visit: &Visit, attempt: &Attempt, password: Zeroizing<String>) -> Result<Proof, PageError> {
     let proof = visit.services.prove::<Unavailable>(&visit.call.context.request(), attempt, password).await;
     proof.map_err(|why| visit.unavailable(why))
@@ -71,14 +74,20 @@ pub(super) async fn sign_in(
     password: Zeroizing<String>,
     going: Option<&str>,
 ) -> Result<Result<(OpaqueToken, Progress), NotSignedIn>, PageError> {
-    let attempt = match begin(visit, login).await? {
+    let turn = visit.services.passwords.turn().await.map_err(|full| visit.unavailable(full))?;
+    let mut attempt = match begin(visit, login).await? {
         Ok(attempt) => attempt,
         Err(throttled) => {
             note(visit, RefusalKind::SignInDelayed, None);
             return Ok(Err(throttled.into()));
         }
     };
-    let proof = prove(visit, &attempt, password).await?;
+    let (asker, whom) = (Asker::of(&visit.services, &visit.call.context), (&visit.call.realm.key, login));
+    let proof = match woad_sources::prove(&asker, whom, (&mut attempt, turn), password).await {
+        Ok(proof) => proof,
+        Err(fault) if fault.is_ours() => return Err(visit.unavailable(fault)),
+        Err(_) => return Ok(Err(NotSignedIn::ManagerDown)),
+    };
     let (token, new) = new_session(visit, vec![Amr::Password], going)?;
     let caller = visit.call.caller(None);
     let done = visit

@@ -20,7 +20,7 @@ pub(crate) const fn page_of(missing: Obstacle) -> &'static str {
         Obstacle::RulesUnsigned => "/login/rules",
         Obstacle::ProfileIncomplete => "/login/profile",
         // There is nothing that they could do, and no sign-in waits for it.
-        Obstacle::Suspended | Obstacle::Ended => "/login",
+        Obstacle::Suspended | Obstacle::Ended | Obstacle::Unconfirmed => "/login",
     }
 }
 

@@ -4,6 +4,7 @@ mod attempt;
 mod choose_password;
 mod complete_profile;
 mod go_on;
+pub(crate) mod provider;
 mod rules;
 mod show;
 mod submit;
@@ -19,9 +20,10 @@ pub(crate) use submit::submit;
 use askama::Template;
 use askama::filters::Safe;
 use axum::response::Response;
-use http::StatusCode;
 use http::header::SET_COOKIE;
+use http::{Method, StatusCode};
 use raft_store_core::Freshness;
+use woad_frame::address;
 use woad_identity::realm::Admission;
 use woad_identity::signin;
 
@@ -51,6 +53,9 @@ struct LoginTemplate {
     certificate: Option<String>,
     /// The same with a passkey.
     passkey: Option<String>,
+    providers: Vec<provider::Button>,
+    /// Where the form for a password is, if this page does not show it.
+    password_form: Option<String>,
 }
 
 impl LoginTemplate {
@@ -73,9 +78,10 @@ struct Said {
 async fn draw(visit: &Visit, onwards: Option<Onwards>, said: Said) -> Result<Response, PageError> {
     let binding = visit.bind().await?;
     let read = visit.view(Freshness::Local, |view| {
-        Ok((visit.shell(view)?, signin::takes_certificates(view), factor::passkey_offered(visit, view)))
+        let providers = provider::buttons(visit, view, Some(onwards.as_ref().map_or("", Onwards::text)))?;
+        Ok((visit.shell(view)?, signin::takes_certificates(view), factor::passkey_offered(visit, view), providers))
     });
-    let (shell, certificates, passkeys) = read.await?;
+    let (shell, certificates, passkeys, providers) = read.await?;
     let query = onwards.as_ref().map(|onwards| format!("?continue={}", onwards.text())).unwrap_or_default();
     let certificate =
         (certificates && certificate::offered(visit).is_some()).then(|| format!("/login/certificate{query}"));
@@ -90,7 +96,13 @@ async fn draw(visit: &Visit, onwards: Option<Onwards>, said: Said) -> Result<Res
         Some(href) => inner_link(&href, &visit.lang.text("forgotten-link")),
         None => support::ask(visit.lang, realm, &shell.organisation, "login-forgot", "login-forgot-general"),
     };
+    // INDIGO IAM's parameter.
+    let is_asked_for = visit.call.query.get("sll") == Some("y") || visit.call.parts.method == Method::POST;
+    let hides_form = realm.hide_password_form && !providers.is_empty() && !is_asked_for;
+    let going = onwards.as_ref().map_or("", Onwards::text);
     let template = LoginTemplate {
+        providers,
+        password_form: hides_form.then(|| address::of("/login", &[("continue", going), ("sll", "y")])),
         client: client.map(|name| around(visit.lang, "login-for", "client", name)),
         notice: said.notice,
         refusal: said.refusal,

@@ -1,12 +1,12 @@
 //! `GET /login`.
 
 use axum::response::Response;
-use raft_store_core::Freshness;
+use raft_store_core::{Freshness, View};
 use url::form_urlencoded::Serializer;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageFault};
 
-use super::{Said, draw};
+use super::{Said, draw, provider};
 use crate::error::PageError;
 use crate::pending::Onwards;
 use crate::visit::Visit;
@@ -37,14 +37,20 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         None => None,
     };
     let done = visit.call.query.get("done").map(str::to_owned);
-    if onwards.is_none() && done.is_none() {
+    if let Some(onwards) = &onwards {
+        visit.speak(onwards.ui_locales());
+    }
+    let (issuer, going) = (visit.call.query.get("aarc_idp_hint"), onwards.as_ref().map_or("", Onwards::text));
+    let look = |view: &View<'_>| Ok((provider::hinted(&visit, view, issuer, going)?, provider::told(&visit, view)?));
+    let refusal = match visit.view(Freshness::Local, look).await? {
+        (Some(to_provider), _) => return Ok(to_provider),
+        (None, refusal) => refusal,
+    };
+    if onwards.is_none() && done.is_none() && refusal.is_none() {
         let session = visit.view(Freshness::Local, |view| visit.session(view)).await?;
         if session.is_some() {
             return Ok(page::see_other("/home"));
         }
-    }
-    if let Some(onwards) = &onwards {
-        visit.speak(onwards.ui_locales());
     }
     let notice = match done.as_deref() {
         Some("logout") => Some("login-signed-out"),
@@ -55,6 +61,6 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     };
     let hint = onwards.as_ref().and_then(Onwards::request).and_then(|pending| pending.request.login_hint());
     let username = hint.or_else(|| visit.call.query.get(HINT)).unwrap_or_default().to_owned();
-    let said = Said { notice: notice.map(|key| visit.lang.text(key)), username, ..Said::default() };
+    let said = Said { notice: notice.map(|key| visit.lang.text(key)), refusal, username, ..Said::default() };
     draw(&visit, onwards, said).await
 }

@@ -84,6 +84,9 @@ async fn refuse(
         NotSignedIn::Throttled(Throttled { retry_after }) => {
             (StatusCode::TOO_MANY_REQUESTS, moment::try_later(lang, retry_after), SignInOutcome::Throttled)
         }
+        NotSignedIn::ManagerDown => {
+            (StatusCode::SERVICE_UNAVAILABLE, lang.text("provider-directory-down"), SignInOutcome::Unavailable)
+        }
         NotSignedIn::Refused(_) | NotSignedIn::RealmGone => {
             (StatusCode::FORBIDDEN, lang.text("login-refused"), SignInOutcome::Refused)
         }

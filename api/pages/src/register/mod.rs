@@ -26,7 +26,8 @@ use woad_identity::realm::Admission;
 
 use crate::error::PageError;
 use crate::faults::Faults;
-use crate::html::around;
+use crate::html::{around, around_two};
+use crate::login::provider;
 use crate::message::{self, Message};
 use crate::shell::Shell;
 use crate::visit::Visit;
@@ -41,6 +42,8 @@ struct RegisterTemplate {
     course: &'static str,
     /// Who is signed in, and so has an account.
     member: Option<Safe<String>>,
+    /// The account at a provider that the new one is linked to.
+    arrival: Option<Safe<String>>,
     refusal: Option<String>,
     form: ApplicationForm,
 }
@@ -63,8 +66,13 @@ async fn draw(
         let member = visit
             .session(view)?
             .map(|session| around(lang, "register-signed-in", "user", &session.user().row.user_name));
-        let asked = (&Asked::of_all(visit, view)?, &Expected::default());
+        let arrival = provider::arrival(visit, view)?.filter(|arrival| arrival.may_apply);
+        let expected =
+            arrival.as_ref().map(|arrival| Expected { email: arrival.email.clone(), name: arrival.name.clone() });
+        let asked = (&Asked::of_all(visit, view)?, &expected.unwrap_or_default());
         Ok(RegisterTemplate {
+            arrival: arrival
+                .map(|it| around_two(lang, "provider-register", ("provider", &it.provider), ("name", it.called()))),
             title: lang.with("register-title", "organisation", shell.organisation.as_str()),
             course,
             member,

@@ -2,17 +2,19 @@
 
 use axum::response::Response;
 use http::StatusCode;
+use http::header::SET_COOKIE;
 use raft_store_core::{Freshness, TxDecision};
 use woad_enrolment::letter::Fresh;
-use woad_enrolment::registration;
-use woad_http::Services;
+use woad_enrolment::registration::{self, NewRegistration};
 use woad_http::page::{PageCall, PageFault};
+use woad_http::{Services, cookie};
 use woad_identity::ids::{RequestId, UserId};
 use woad_identity::realm;
 
 use super::{Answers, Asked, draw, faults_of, pace};
 use crate::error::PageError;
 use crate::faults::Faults;
+use crate::login::provider;
 use crate::page;
 use crate::visit::Visit;
 
@@ -28,8 +30,10 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         let refusal = Some(visit.lang.text("register-expired"));
         return draw(&visit, (StatusCode::FORBIDDEN, refusal), Faults::none()).await;
     }
+    let arrival = visit.view(Freshness::Local, |view| provider::arrival(&visit, view)).await?;
+    let account_elsewhere = arrival.filter(|arrival| arrival.may_apply).map(|arrival| arrival.account());
     let new = match Answers::of(&visit, &asked) {
-        Ok(Answers(new)) => new,
+        Ok(Answers(new)) => NewRegistration { account_elsewhere, ..new },
         Err(faults) => return draw(&visit, (StatusCode::BAD_REQUEST, None), faults).await,
     };
     if automatic {
@@ -44,7 +48,13 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         Ok(registration::apply(tx, &realm, &new, id, person, &fresh, &caller)?.map(Some))
     });
     match applied.await?.ok_or_else(|| visit.fail(PageFault::Stale))? {
-        Ok(_) => Ok(page::see_other("/register?done=sent")),
+        Ok(_) => {
+            let mut response = page::see_other("/register?done=sent");
+            // The next person at this browser must not take it along.
+            let cleared = new.account_elsewhere.as_ref().and_then(|_| cookie::ARRIVAL.clear());
+            response.headers_mut().extend(cleared.map(|cookie| (SET_COOKIE, cookie)));
+            Ok(response)
+        }
         Err(error) => {
             let (refusal, faults) = faults_of(visit.lang, &asked, &error);
             draw(&visit, (StatusCode::BAD_REQUEST, refusal), faults).await
