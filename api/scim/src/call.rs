@@ -1,9 +1,10 @@
-//! Requests with a valid access token. What the token allows, [`woad_identity::access`] decides.
+//! Requests with a valid access token, or with an identity manager's key. What either allows, [`woad_identity::access`] decides.
 
 use bytes::Bytes;
 use http::Method;
 use raft_store_core::{Abort, Done, Freshness, Read, Stored, Tx, View};
 use serde_json::{Map, Value};
+use woad_directory::provision::Supplier;
 use woad_http::idempotency::{Creation, Key, idempotent};
 use woad_http::limits::MAX_JSON_BYTES;
 use woad_http::media::Media;
@@ -13,20 +14,26 @@ use woad_http::{
 use woad_identity::access::{self, Allowed, Right, Seen};
 use woad_identity::realm::{self, Realms};
 use woad_identity::step::Stop;
-use woad_identity::{Caller, RealmId, discovery};
+use woad_identity::{Caller, ManagerId, RealmId, discovery};
 use woad_scim_resources::projection::Names;
 use woad_scim_resources::schema::ResourceType;
 
 use crate::etag::Conditions;
 use crate::fault::Fault;
 use crate::ignored::Ignored;
+use crate::manager::{self, Manager};
 use crate::patch::{self, Operation};
 use crate::{input, json};
 
+/// What a request has presented.
+enum Presented {
+    Token(Box<Bearer>),
+    Key(Manager),
+}
+
 /// A request and who makes it.
 pub(crate) struct Call {
-    /// The token, its client and its person.
-    pub(crate) bearer: Bearer,
+    presented: Presented,
     /// The token as the caller whose rights are checked.
     pub(crate) caller: Caller,
     /// The realm's id.
@@ -43,20 +50,54 @@ pub(crate) struct Call {
 }
 
 impl Call {
-    async fn take(services: &Services, incoming: Incoming) -> Result<Self, Rejection> {
-        let call = BearerCall::take(services, incoming, Accepts::Header, Shape::Scim).await?;
-        let caller = call.caller();
-        let BearerCall { mut incoming, realm, bearer, .. } = call;
-        let parameters = incoming.path_parameters().await.map_err(|refused| refused.respond(Shape::Scim))?;
+    async fn take(services: &Services, mut incoming: Incoming) -> Result<Self, Rejection> {
+        let mut parameters = incoming.path_parameters().await.map_err(|refused| refused.respond(Shape::Scim))?;
+        let manager = manager::named(&incoming, &mut parameters)?;
+        let (presented, caller, realm, mut incoming) = if let Some(id) = manager.clone() {
+            let (manager, caller, realm) = Box::pin(Manager::admit(services, &mut incoming, id)).await?;
+            (Presented::Key(manager), caller, realm, incoming)
+        } else {
+            let call = BearerCall::take(services, incoming, Accepts::Header, Shape::Scim).await?;
+            let caller = call.caller();
+            (Presented::Token(Box::new(call.bearer)), caller, call.realm, call.incoming)
+        };
         let query = incoming.query().map_err(Fault::from)?;
         let body = if matches!(incoming.parts.method, Method::POST | Method::PUT | Method::PATCH) {
             incoming.bytes(Media::Scim, MAX_JSON_BYTES).await.map_err(Fault::from)?
         } else {
             Bytes::new()
         };
-        let base = base_of(&realm);
+        let base = base_of(&realm, manager.as_ref());
         let Incoming { context, parts, .. } = incoming;
-        Ok(Self { bearer, caller, realm: realm.key, base, parts, query, context, parameters, body })
+        Ok(Self { presented, caller, realm: realm.key, base, parts, query, context, parameters, body })
+    }
+
+    /// The token, its client and its person; `None` at an identity manager's address.
+    pub(crate) fn bearer(&self) -> Option<&Bearer> {
+        if let Presented::Token(bearer) = &self.presented { Some(bearer) } else { None }
+    }
+
+    /// The identity manager at whose address the request is.
+    pub(crate) const fn manager(&self) -> Option<&Manager> {
+        if let Presented::Key(manager) = &self.presented { Some(manager) } else { None }
+    }
+
+    /// The same, to write in its name.
+    pub(crate) fn supplier(&self, read: &impl Read) -> Result<Option<Supplier>, Abort> {
+        self.manager().map(|_| Supplier::of(read, &self.realm, &self.caller)).transpose()
+    }
+
+    /// The client or the identity manager, for the log.
+    fn sender(&self) -> &str {
+        match &self.presented {
+            Presented::Token(bearer) => bearer.token.client.as_str(),
+            Presented::Key(manager) => manager.id.as_str(),
+        }
+    }
+
+    /// An identity manager has one right for all that it does.
+    const fn right(&self, usual: Right) -> Right {
+        if self.manager().is_some() { Right::Supply } else { usual }
     }
 
     /// The request as the store knows it.
@@ -80,7 +121,7 @@ impl Call {
         let mut ignored = Ignored::default();
         let read = self.json().and_then(|body| Ok(input::resource(kind, body, &mut ignored)?));
         let resource = self.told(services, right, read).await?;
-        ignored.report(kind, self.bearer.token.client.as_str(), &services.metrics);
+        ignored.report(kind, self.sender(), &services.metrics);
         Ok(resource)
     }
 
@@ -101,7 +142,7 @@ impl Call {
         let mut ignored = Ignored::default();
         let read = self.json().and_then(|body| Ok(patch::parse(kind, body, &mut ignored)?));
         let operations = self.told(services, right, read).await?;
-        ignored.report(kind, self.bearer.token.client.as_str(), &services.metrics);
+        ignored.report(kind, self.sender(), &services.metrics);
         Ok(operations)
     }
 
@@ -134,12 +175,12 @@ impl Call {
 
     /// Whether the caller has a right.
     pub(crate) fn may(&self, read: &impl Read, right: Right) -> Result<Allowed<'_>, Abort> {
-        access::may(read, &self.realm, &self.caller, right)
+        access::may(read, &self.realm, &self.caller, self.right(right))
     }
 
     /// What the caller may see.
     pub(crate) fn see<'a, R: Read>(&'a self, read: &'a R, right: Right) -> Result<Seen<'a, R>, Abort> {
-        access::see(read, &self.realm, &self.caller, right)
+        access::see(read, &self.realm, &self.caller, self.right(right))
     }
 
     /// The realm, read in the transaction that depends on its settings.
@@ -184,9 +225,13 @@ impl Call {
     }
 }
 
-/// The base URL of SCIM in a realm.
-pub(crate) fn base_of(realm: &Stored<Realms>) -> String {
-    discovery::endpoint(&realm.row.issuer, "/scim/v2")
+/// The base URL of SCIM in a realm, or of one of its identity managers.
+pub(crate) fn base_of(realm: &Stored<Realms>, manager: Option<&ManagerId>) -> String {
+    let base = discovery::endpoint(&realm.row.issuer, "/scim/v2");
+    match manager {
+        Some(id) => format!("{base}/idm/{id}"),
+        None => base,
+    }
 }
 
 impl Requirement<Services> for Call {

@@ -4,13 +4,12 @@
 use axum::response::Response;
 use http::StatusCode;
 use serde_json::{Value, json};
-use woad_http::host::{self, NoRealm};
 use woad_http::{Incoming, Rejection, Requirement, Requires, Services, Shape};
 use woad_scim_resources::schema::{SCHEMAS, Schema, TYPES, schema_json, service_provider_config};
 
-use crate::answer;
 use crate::call::base_of;
 use crate::fault::Fault;
+use crate::{answer, manager};
 
 /// Anyone's request for a document.
 pub(crate) struct DocumentCall {
@@ -22,16 +21,17 @@ impl Requirement<Services> for DocumentCall {
     const REQUIRES: Requires = Requires::Public;
 
     async fn admit(services: &Services, mut incoming: Incoming) -> Result<Self, Rejection> {
-        let realm = host::realm(services, &incoming.context, &incoming.parts).await.map_err(|error| match error {
-            NoRealm::Refused(refused) => Fault::from(refused),
-            NoRealm::Store(error) => Fault::from(error),
-        })?;
-        let parameters = incoming.path_parameters().await.map_err(|refused| refused.respond(Shape::Scim))?;
+        let realm = manager::realm_of(services, (&incoming.context, &incoming.parts)).await?;
+        let mut parameters = incoming.path_parameters().await.map_err(|refused| refused.respond(Shape::Scim))?;
+        let manager = manager::named(&incoming, &mut parameters)?;
         let query = incoming.query().map_err(Fault::from)?;
         if query.has("filter") {
             return Err(Fault::status(StatusCode::FORBIDDEN, "What is offered is not filtered").into());
         }
-        Ok(Self { base: base_of(&realm), parameter: parameters.into_iter().next().unwrap_or_default() })
+        Ok(Self {
+            base: base_of(&realm, manager.as_ref()),
+            parameter: parameters.into_iter().next().unwrap_or_default(),
+        })
     }
 }
 

@@ -24,6 +24,7 @@ mod ignored;
 mod input;
 mod json;
 pub mod limits;
+mod manager;
 mod me;
 mod one;
 mod openapi;
@@ -37,6 +38,8 @@ mod cost_test;
 mod http_test;
 #[cfg(test)]
 mod lists_test;
+#[cfg(test)]
+mod manager_test;
 #[cfg(test)]
 mod rights_test;
 #[cfg(test)]
@@ -77,8 +80,36 @@ pub fn routes() -> Routes<Services> {
         .with(Route::delete("/scim/v2/Me", me::delete))
 }
 
+/// The same at the address of each identity manager, where its keys count, and it sees its own people and groups alone.
+#[must_use]
+pub fn routes_of_managers() -> Routes<Services> {
+    Routes::new(Shape::Scim)
+        .or_with_slash()
+        .with(Route::get("/scim/v2/idm/{manager}/ServiceProviderConfig", discovery::config))
+        .with(Route::get("/scim/v2/idm/{manager}/Schemas", discovery::schemas))
+        .with(Route::get("/scim/v2/idm/{manager}/Schemas/{id}", discovery::schema))
+        .with(Route::get("/scim/v2/idm/{manager}/ResourceTypes", discovery::resource_types))
+        .with(Route::get("/scim/v2/idm/{manager}/ResourceTypes/{id}", discovery::resource_type))
+        .with(Route::post("/scim/v2/idm/{manager}/.search", search::search_all))
+        .with(Route::get("/scim/v2/idm/{manager}/Users", search::users))
+        .with(Route::post("/scim/v2/idm/{manager}/Users", users::create))
+        .with(Route::post("/scim/v2/idm/{manager}/Users/.search", search::search_users))
+        .with(Route::get("/scim/v2/idm/{manager}/Users/{id}", users::read_one))
+        .with(Route::put("/scim/v2/idm/{manager}/Users/{id}", users::replace_one))
+        .with(Route::patch("/scim/v2/idm/{manager}/Users/{id}", users::patch_one))
+        .with(Route::delete("/scim/v2/idm/{manager}/Users/{id}", users::delete_one))
+        .with(Route::get("/scim/v2/idm/{manager}/Groups", search::groups))
+        .with(Route::post("/scim/v2/idm/{manager}/Groups", groups::create))
+        .with(Route::post("/scim/v2/idm/{manager}/Groups/.search", search::search_groups))
+        .with(Route::get("/scim/v2/idm/{manager}/Groups/{id}", groups::read_one))
+        .with(Route::put("/scim/v2/idm/{manager}/Groups/{id}", groups::replace_one))
+        .with(Route::patch("/scim/v2/idm/{manager}/Groups/{id}", groups::patch_one))
+        .with(Route::delete("/scim/v2/idm/{manager}/Groups/{id}", groups::delete_one))
+}
+
 /// The router of the whole protocol, with limits, log and metrics around it. It answers unknown paths as well.
 pub fn router(services: Services) -> Router {
     let metrics = services.metrics.clone();
-    edge::wrap(routes().into_router(services), Shape::Scim, metrics)
+    let router = routes().into_router(services.clone()).merge(routes_of_managers().into_router(services));
+    edge::wrap(router, Shape::Scim, metrics)
 }

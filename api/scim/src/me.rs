@@ -3,7 +3,7 @@
 //! Changing the record takes `iam:self.write` or `scim:write`, and is limited to what users may change of themselves.
 
 use axum::response::Response;
-use woad_http::{Bearer, BearerError, Services};
+use woad_http::{BearerError, Services};
 use woad_identity::access::Right;
 use woad_scim_resources::part;
 use woad_scim_resources::schema::USERS;
@@ -16,12 +16,12 @@ use crate::users::{self, Access};
 /// `GET /Me`.
 pub(crate) async fn read(services: Services, call: Call) -> Result<Response, Fault> {
     let id = own(&call)?.id();
-    one::read(&services, &call, (&USERS, id.0), Right::ReadPerson(id), |name| is_told(&call.bearer, name)).await
+    one::read(&services, &call, (&USERS, id.0), Right::ReadPerson(id), |name| is_told(&call, name)).await
 }
 
 /// Whether the token's scopes show an attribute.
-pub(crate) fn is_told(bearer: &Bearer, name: &str) -> bool {
-    part(name).is_none_or(|part| part.is_shown_by(&bearer.scopes))
+pub(crate) fn is_told(call: &Call, name: &str) -> bool {
+    part(name).is_none_or(|part| call.bearer().is_some_and(|bearer| part.is_shown_by(&bearer.scopes)))
 }
 
 /// `PUT /Me`.
@@ -43,5 +43,5 @@ pub(crate) async fn delete(services: Services, call: Call) -> Result<Response, F
 }
 
 fn own(call: &Call) -> Result<Access, BearerError> {
-    Ok(Access::SelfService(call.bearer.person()?.key.1))
+    Ok(Access::SelfService(call.bearer().ok_or(BearerError::NoUser)?.person()?.key.1))
 }

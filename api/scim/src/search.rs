@@ -9,7 +9,7 @@ use tokio::time::timeout;
 use woad_http::{ScimError, Services, Unavailable, aside};
 use woad_identity::access::{Right, Seen};
 use woad_identity::listing::OfRealm;
-use woad_scim_resources::list::{self, Query, Source};
+use woad_scim_resources::list::{self, Cost, ListError, Query, Source};
 use woad_scim_resources::schema::{GROUPS, ResourceType, TYPES, USERS};
 
 use crate::answer;
@@ -62,7 +62,11 @@ async fn respond(
     kinds: &[&'static ResourceType],
     query: &Query,
 ) -> Result<Response, Fault> {
-    let cost = list::cost(kinds, query, services.listings.are_whole());
+    let mut cost = list::cost(kinds, query, services.listings.are_whole());
+    if call.manager().is_some() {
+        // The lists in memory have everybody.
+        cost = Cost { by_lists: false, is_long: cost.by_lists };
+    }
     let _turn = if cost.is_long { Some(turn().await?) } else { None };
     let make = |seen: Seen<'_, View<'_>>, lists: Option<&OfRealm>| {
         list::answer(Source { seen, lists, base: &call.base }, kinds, query)
@@ -74,7 +78,9 @@ async fn respond(
         let fresh = Freshness::Linearizable;
         call.view(services, fresh, |view| aside(|| make(call.see(view, Right::ReadPeople)?, None))).await?
     };
-    Ok(answer::json(StatusCode::OK, &listed?))
+    let never =
+        |error| if error == ListError::NotYet && call.manager().is_some() { ListError::TooManyToScan } else { error };
+    Ok(answer::json(StatusCode::OK, &listed.map_err(never)?))
 }
 
 /// Waits for a permit, at most as long as a request may take.

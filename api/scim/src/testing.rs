@@ -5,9 +5,11 @@ use std::ops::Deref;
 use axum::Router;
 use prometheus::Registry;
 use serde_json::{Value, json};
+use woad_directory::{Change, keys};
 use woad_http::{Metrics, Services};
+use woad_identity::opaque::OpaqueToken;
 use woad_identity::user::{self, Authority};
-use woad_identity::{Caller, UserId};
+use woad_identity::{Caller, ManagerId, UserId};
 pub(crate) use woad_test_realm::{Answer, vo};
 use woad_test_realm::{TestRealm, call};
 
@@ -25,6 +27,8 @@ pub(crate) struct World {
     router: Router,
     /// The provisioning client's access token, with both scopes.
     token: String,
+    /// Where it sends.
+    base: String,
     registry: Registry,
 }
 
@@ -65,10 +69,29 @@ impl World {
         let token = realm.token(None, "scim:read scim:write", &[]);
         let registry = Registry::new();
         let services = Services::new(realm.store(), Metrics::register(&registry).unwrap());
-        let world = Self { realm, router: crate::router(services), token, registry };
+        let world = Self { realm, router: crate::router(services), token, base: "/scim/v2".to_owned(), registry };
         world.person(ADMIN, "admin");
         world.decided(|tx| user::set_authority(tx, &vo(), ADMIN, Authority::Administrator, true, &Caller::system()));
         world
+    }
+
+    /// From now on a new identity manager of this id sends, at its own address.
+    pub(crate) fn become_manager(&mut self, id: &str) {
+        let (key, id) = (OpaqueToken::from_random(&[id.as_bytes()[0]; 32]), ManagerId::parse(id).unwrap());
+        let change = Change { preset: Some("scim".to_owned()), ..Change::default() };
+        self.decided(|tx| woad_directory::save(tx, (&vo(), &id), &change, &Caller::system()));
+        self.decided(|tx| keys::add(tx, (&vo(), &id), (&key, 0), &Caller::system()));
+        (self.token, self.base) = (key.reveal().to_owned(), format!("/scim/v2/idm/{id}"));
+    }
+
+    /// What it sends with, and where.
+    pub(crate) fn sender(&self) -> (String, String) {
+        (self.token.clone(), self.base.clone())
+    }
+
+    /// From now on it sends with this, and there.
+    pub(crate) fn send_as(&mut self, token: &str, base: &str) {
+        (self.token, self.base) = (token.to_owned(), base.to_owned());
     }
 
     /// How many attributes of resources of this type were ignored, as the metric has it.
@@ -101,7 +124,7 @@ impl World {
         if !body.is_empty() && !headers.iter().any(|(name, _)| *name == "content-type") {
             all.push(("content-type", "application/scim+json"));
         }
-        let answer = call(&self.router, method, &format!("/scim/v2{path}"), &all, body).await;
+        let answer = call(&self.router, method, &format!("{}{path}", self.base), &all, body).await;
         assert!(answer.status < 500, "{method} {path}: {} {}", answer.status, answer.text);
         answer
     }

@@ -18,7 +18,7 @@ pub enum Record {
     /// A person's.
     User(Box<Stored<Users>>),
     /// A group's.
-    Group(Stored<Groups>),
+    Group(Box<Stored<Groups>>),
 }
 
 impl Record {
@@ -61,7 +61,7 @@ impl Records<'_> {
     /// When storage fails.
     pub fn get(&self, id: [u8; 16]) -> Result<Option<Record>, Abort> {
         Ok(if self.is_group() {
-            self.seen.group(GroupId(id))?.map(Record::Group)
+            self.seen.group(GroupId(id))?.map(Box::new).map(Record::Group)
         } else {
             self.seen.user(UserId(id))?.map(Box::new).map(Record::User)
         })
@@ -71,7 +71,7 @@ impl Records<'_> {
     pub(super) fn after(&self, after: Option<[u8; 16]>, limit: usize) -> Result<Vec<Record>, Abort> {
         Ok(if self.is_group() {
             let page = self.seen.groups(after.map(GroupId), limit)?;
-            page.into_iter().map(Record::Group).collect()
+            page.into_iter().map(Box::new).map(Record::Group).collect()
         } else {
             let page = self.seen.users(after.map(UserId), limit)?;
             page.into_iter().map(Box::new).map(Record::User).collect()
@@ -144,6 +144,6 @@ impl Records<'_> {
             },
             Lookup::UserName(_) | Lookup::Email(_) | Lookup::InGroup(_) => Vec::new(),
         };
-        Ok(found.into_iter().map(Record::Group).collect())
+        Ok(found.into_iter().map(Box::new).map(Record::Group).collect())
     }
 }

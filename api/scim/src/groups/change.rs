@@ -1,10 +1,10 @@
 //! Common steps before and after every change of a group.
 
-use raft_store_core::{Stored, Tx};
-use woad_identity::GroupId;
+use raft_store_core::{Abort, Stored, Tx};
 use woad_identity::access::{Allowed, Right};
-use woad_identity::group::{self, Groups};
+use woad_identity::group::{self, CreateGroupError, Groups};
 use woad_identity::step::{Step, Stop};
+use woad_identity::{Caller, DomainError, GroupId};
 
 use super::fields::Fields;
 use super::members::{MemberChange, Members};
@@ -26,6 +26,11 @@ pub(super) fn begin<'c>(
     Ok((allowed, stored))
 }
 
+/// The caller who changes this group.
+pub(super) fn acting(tx: &Tx<'_>, call: &Call, id: GroupId) -> Result<Caller, Abort> {
+    call.supplier(tx)?.map_or_else(|| Ok(call.caller.clone()), |supplier| supplier.over_group(tx, id).cloned())
+}
+
 /// Sets parent, fields and members, in this order, all or none.
 pub(super) fn write(
     tx: &mut Tx<'_>,
@@ -35,10 +40,15 @@ pub(super) fn write(
     changes: &[MemberChange],
 ) -> Result<(), Stop<Fault>> {
     let (realm, id) = (&stored.key.0, stored.key.1);
+    let (supplier, caller) = (call.supplier(tx)?, acting(tx, call, id)?);
     if stored.row.parent() != fields.parent {
-        group::set_parent(tx, realm, id, fields.parent, &call.caller).step()?;
+        let parent = supplier.as_ref().map(|supplier| supplier.parent(tx, fields.parent, &id.0).step()).transpose()?;
+        group::set_parent(tx, realm, id, parent.unwrap_or(fields.parent), &caller).step()?;
     }
-    group::update(tx, realm, id, &fields.patch, None, &call.caller).step()?;
+    if let Some(Err(invalid)) = supplier.map(|supplier| supplier.check_name(&fields.patch)) {
+        return Err(Fault::from(DomainError::from(CreateGroupError::from(invalid))).into());
+    }
+    group::update(tx, realm, id, &fields.patch, None, &caller).step()?;
     let mut members = Members::new(call, allowed, id);
     for change in changes {
         members.apply(tx, change)?;

@@ -32,7 +32,10 @@ pub(crate) async fn handle(services: Services, call: Call) -> Result<Response, F
         ..NewGroup::default()
     };
     let made = call.create(&services, Right::MakeSubgroups, key.as_ref(), id.0, |tx, allowed| {
-        group::create(tx, &call.realm, &new, &call.caller).step()?;
+        match call.supplier(tx)? {
+            Some(supplier) => supplier.create_group(tx, &new).step()?,
+            None => group::create(tx, &call.realm, &new, &call.caller).step()?,
+        };
         Members::new(&call, allowed, id).apply(tx, &joining)
     });
     created(&services, &call, &GROUPS, &projection, made.await?).await

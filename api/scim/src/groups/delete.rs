@@ -6,7 +6,7 @@ use woad_http::Services;
 use woad_identity::group;
 use woad_identity::step::Step;
 
-use super::change::begin;
+use super::change::{acting, begin};
 use crate::answer;
 use crate::call::Call;
 use crate::fault::Fault;
@@ -16,7 +16,8 @@ pub(crate) async fn handle(services: Services, call: Call) -> Result<Response, F
     let conditions = call.conditions()?;
     let deleted = call.transact(&services, |tx| {
         begin(tx, &call, id, &conditions)?;
-        Ok(group::delete_with_members(tx, &call.realm, id, &call.caller).step()?)
+        let caller = acting(tx, &call, id)?;
+        Ok(group::delete_with_members(tx, &call.realm, id, &caller).step()?)
     });
     deleted.await?;
     Ok(answer::none())

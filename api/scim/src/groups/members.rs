@@ -164,9 +164,15 @@ impl<'c> Members<'c> {
 
     fn join(&mut self, tx: &mut Tx<'_>, users: &[UserId]) -> Result<(), Stop<Fault>> {
         let (realm, by, caller) = (&self.call.realm, Provenance::Provisioning, &self.call.caller);
+        let supplier = self.call.supplier(tx)?;
         for user in users {
-            let joined = group::add_member(tx, realm, *user, self.group, None, by, caller)?;
-            if matches!(joined, TxDecision::Commit(Ok(_))) {
+            let joined = match &supplier {
+                Some(supplier) => supplier.set_member(tx, self.group, *user, true)?,
+                None => {
+                    group::add_member(tx, realm, *user, self.group, None, by, caller)?.map(|joined| joined.map(drop))
+                }
+            };
+            if matches!(joined, TxDecision::Commit(Ok(()))) {
                 self.count()?;
             }
             Ok(joined).step()?;
@@ -175,8 +181,13 @@ impl<'c> Members<'c> {
     }
 
     fn leave(&mut self, tx: &mut Tx<'_>, users: &[UserId]) -> Result<(), Stop<Fault>> {
+        let supplier = self.call.supplier(tx)?;
         for user in users {
-            match group::remove_member(tx, &self.call.realm, *user, self.group, &self.call.caller)? {
+            let left = match &supplier {
+                Some(supplier) => supplier.set_member(tx, self.group, *user, false)?,
+                None => group::remove_member(tx, &self.call.realm, *user, self.group, &self.call.caller)?,
+            };
+            match left {
                 TxDecision::Commit(Ok(())) => self.count()?,
                 // The user is being deleted, and their memberships with them.
                 TxDecision::NoWrite(Err(MemberError::NoSuchUser)) => {}

@@ -1,6 +1,7 @@
 //! Common steps before and after every change of a person.
 
-use raft_store_core::{Stored, Tx};
+use raft_store_core::{Abort, Stored, Tx};
+use woad_identity::Caller;
 use woad_identity::access::Allowed;
 use woad_identity::step::{Step, Stop};
 use woad_identity::text::fold;
@@ -40,9 +41,18 @@ pub(super) fn write(
     };
     let realm = call.realm(tx)?;
     let patch = keeping_doubts(patch, &before.row);
-    let stored = user::update(tx, &realm, access.id(), &patch, None, provenance, &call.caller).step()?;
+    let stored = match call.supplier(tx)? {
+        Some(supplier) => supplier.update(tx, &realm, access.id(), &patch).step()?,
+        None => user::update(tx, &realm, access.id(), &patch, None, provenance, &call.caller).step()?,
+    };
     password.check(&realm, &stored)?;
-    password.write(tx, &stored, &call.caller)
+    password.write(tx, &stored, &acting(tx, call, access)?)
+}
+
+/// The caller who changes this person.
+pub(super) fn acting(tx: &Tx<'_>, call: &Call, access: Access) -> Result<Caller, Abort> {
+    call.supplier(tx)?
+        .map_or_else(|| Ok(call.caller.clone()), |supplier| supplier.over_person(tx, access.id()).cloned())
 }
 
 /// An e-mail address that was there before and not verified stays unverified: by sending the record back, a client does

@@ -26,7 +26,10 @@ pub(crate) async fn handle(services: Services, call: Call) -> Result<Response, F
     let password = NewPassword::of(&services, &call, Right::Provision, password).await?;
     let made = call.create(&services, Right::Provision, key.as_ref(), id.0, |tx, _| {
         let realm = call.realm(tx)?;
-        let made = user::create(tx, &realm, &new, password.hash(), &call.caller).step()?;
+        let made = match call.supplier(tx)? {
+            Some(supplier) => supplier.create(tx, &realm, &new, password.hash()).step()?,
+            None => user::create(tx, &realm, &new, password.hash(), &call.caller).step()?,
+        };
         Ok(password.check(&realm, &made)?)
     });
     created(&services, &call, &USERS, &projection, made.await?).await

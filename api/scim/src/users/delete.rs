@@ -8,7 +8,7 @@ use woad_identity::user;
 use woad_scim_resources::purge;
 
 use super::Access;
-use super::change::begin;
+use super::change::{acting, begin};
 use crate::answer;
 use crate::call::Call;
 use crate::fault::Fault;
@@ -23,7 +23,8 @@ pub(crate) async fn delete(services: &Services, call: &Call, access: Access) -> 
     let conditions = call.conditions()?;
     let deleted = call.transact(services, |tx| {
         begin(tx, call, access, &conditions)?;
-        Ok(user::delete(tx, &call.realm, access.id(), &call.caller).step()?)
+        let caller = acting(tx, call, access)?;
+        Ok(user::delete(tx, &call.realm, access.id(), &caller).step()?)
     });
     deleted.await?;
     purge(&services.store, &call.request(), &call.realm, access.id()).await;

@@ -50,7 +50,7 @@ impl Access {
 
     /// Whether the answer to a change shows an attribute. At `/Me` it shows no more than `GET /Me` with the same token.
     fn tells(self, call: &Call, name: &str) -> bool {
-        matches!(self, Self::Provisioning(_)) || is_told(&call.bearer, name)
+        matches!(self, Self::Provisioning(_)) || is_told(call, name)
     }
 }
 

@@ -41,6 +41,7 @@ impl NewPassword {
     ) -> Result<Self, Fault> {
         let plain = match value {
             None => return Ok(Self::Kept),
+            Some(_) if call.manager().is_some_and(|manager| !manager.sets_passwords) => return Ok(Self::Kept),
             Some(Value::Null) => return Ok(Self::Removed),
             // Services send every field that they have, filled in or not.
             Some(Value::String(plain)) if plain.is_empty() => return Ok(Self::Kept),

@@ -36,13 +36,28 @@ fn patch(operations: &Value) -> Value {
 
 /// What a client said of a person, without what the server adds.
 fn said(person: &Value) -> Value {
-    let mut said = person.clone();
+    let mut said: Value = person.to_string().replace("/idm/hr/", "/").parse().unwrap();
     said.as_object_mut().unwrap().retain(|name, _| !["schemas", "id", "meta"].contains(&name.as_str()));
     said
 }
 
 #[tokio::test]
 async fn each_service_makes_and_changes_people_with_all_that_it_sends() {
+    people(World::new).await;
+}
+
+#[tokio::test]
+async fn each_service_does_the_same_at_an_identity_managers_address() {
+    let world = || {
+        let mut world = World::new();
+        world.become_manager("hr");
+        world
+    };
+    people(world).await;
+    groups(&world()).await;
+}
+
+async fn people(world: fn() -> World) {
     let services: [Service; 5] = [
         ("Entra ID", entra::person),
         ("Okta", okta::person),
@@ -51,7 +66,7 @@ async fn each_service_makes_and_changes_people_with_all_that_it_sends() {
         ("JumpCloud", jumpcloud::person),
     ];
     for (service, person) in services {
-        let world = World::new();
+        let world = world();
         let manager = world.user("manager", json!({})).await.id();
         let Person { create, made, changes, changed } = person(&manager);
         let answer = world.call("POST", "/Users", &create).await;
@@ -76,13 +91,16 @@ async fn each_service_makes_and_changes_people_with_all_that_it_sends() {
 /// How groups and their members come: `made` is the body that makes one, `changes` what is sent of a member.
 #[tokio::test]
 async fn each_service_makes_groups_and_moves_members() {
+    groups(&World::new()).await;
+}
+
+async fn groups(world: &World) {
     // Entra ID names a schema of its own.
     let entra = "http://schemas.microsoft.com/2006/11/ResourceManagement/ADSCIM/2.0/Group";
     let made = json!({ "schemas": [GROUP, entra], "displayName": "a", "externalId": "1", "meta": { "resourceType": "Group" } });
     let by_value =
         |op: &str, id: &str| json!([{ "op": op, "path": "members", "value": [{ "$ref": null, "value": id }] }]);
     let by_filter = |id: &str| json!([{ "op": "remove", "path": format!("members[value eq \"{id}\"]") }]);
-    let world = World::new();
     let person = world.user("alice", json!({})).await.id();
     let group = world.call("POST", "/Groups", &made).await;
     assert_eq!(group.status, 201, "{}", group.text);
