@@ -27,6 +27,7 @@ mod groups;
 mod groups_test;
 #[cfg(test)]
 mod identities_test;
+mod identity_managers;
 mod invitations;
 #[cfg(test)]
 mod invitations_test;
@@ -72,9 +73,9 @@ use std::sync::Arc;
 use axum::Router;
 use woad_http::{Metrics, Routes, Shape, edge};
 use woad_wire::{
-    backup, client, cluster as of_cluster, erasure as of_erasure, exchange, group, group_request, invitation, letter,
-    lifecycle as of_lifecycle, outbox as of_outbox, policy, realm, registration, role, rules as of_rules, scope,
-    settings as of_settings, user, voms as of_voms,
+    backup, client, cluster as of_cluster, erasure as of_erasure, exchange, group, group_request, idm, invitation,
+    letter, lifecycle as of_lifecycle, outbox as of_outbox, policy, realm, registration, role, rules as of_rules,
+    scope, settings as of_settings, user, voms as of_voms,
 };
 
 use operations::Operations;
@@ -99,7 +100,8 @@ pub struct Admin {
 /// All routes. Each of them requires an operator.
 #[must_use]
 pub fn routes() -> Routes<Admin> {
-    let operations = [with_cluster, with_settings, with_backups, with_realms, with_people, with_groups, with_vos];
+    let operations =
+        [with_cluster, with_settings, with_backups, with_realms, with_people, with_groups, with_managers, with_vos];
     operations.into_iter().fold(Operations::new(), |operations, more| more(operations)).into_routes()
 }
 
@@ -280,6 +282,23 @@ fn with_groups(operations: Operations) -> Operations {
         .with(group::MANAGERS, groups::people::managers)
         .with(group::ADD_MANAGER, groups::people::add_manager)
         .with(group::REMOVE_MANAGER, groups::people::remove_manager)
+}
+
+fn with_managers(operations: Operations) -> Operations {
+    operations
+        .with(idm::CREATE, identity_managers::create)
+        .with(idm::LIST, identity_managers::list)
+        .with(idm::SHOW, identity_managers::show)
+        .with(idm::UPDATE, identity_managers::update)
+        .with(idm::DELETE, identity_managers::delete)
+        .with(idm::TEST, identity_managers::test)
+        .with(idm::PREVIEW, identity_managers::preview)
+        .with(idm::SYNC, identity_managers::synchronise)
+        .with(idm::PEOPLE, identity_managers::people)
+        .with(idm::CREATE_KEY, identity_managers::create_key)
+        .with(idm::DELETE_KEY, identity_managers::delete_key)
+        .with(idm::MOVE, identity_managers::move_person)
+        .with(idm::LINT, identity_managers::lint)
 }
 
 fn with_vos(operations: Operations) -> Operations {

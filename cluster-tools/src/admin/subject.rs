@@ -6,13 +6,14 @@ use serde_json::Value;
 use super::Call;
 
 /// Collections of the API, and what one in them is called.
-const COLLECTIONS: [(&str, &str); 11] = [
+const COLLECTIONS: [(&str, &str); 12] = [
     ("realms", "realm"),
     ("users", "user"),
     ("groups", "group"),
     ("clients", "client"),
     ("scope-policies", "policy"),
     ("exchange-policies", "exchange policy"),
+    ("identity-managers", "identity manager"),
     ("members", "user"),
     ("managers", "user"),
     ("sessions", "session"),

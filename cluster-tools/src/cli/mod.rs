@@ -9,9 +9,9 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand};
 
 use crate::commands::{
-    audit, backup, client, cluster, completion, config, exchange, explain, export, group, import, invite, key, letter,
-    lifecycle, log, mail, member, policy, realm, registration, restore, role, rules, scope, settings, setup, support,
-    token, top, upgrade, user, voms,
+    audit, backup, client, cluster, completion, config, exchange, explain, export, group, idm, import, invite, key,
+    letter, lifecycle, log, mail, member, policy, realm, registration, restore, role, rules, scope, settings, setup,
+    support, token, top, upgrade, user, voms,
 };
 use crate::demo;
 use crate::output::{Colour, Format};
@@ -140,6 +140,9 @@ pub(crate) enum Command {
     /// Invitations: people join by a mailed link, without anybody's approval.
     #[command(subcommand, alias = "invitation")]
     Invite(invite::Command),
+    /// Identity managers: directories and providers from which people come.
+    #[command(subcommand, aliases = ["identity-manager", "identity-managers"])]
+    Idm(idm::Command),
     /// Scope policies of a realm: which scopes people may have in their tokens.
     #[command(subcommand)]
     Policy(policy::Command),

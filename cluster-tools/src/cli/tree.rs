@@ -44,7 +44,7 @@ const LEFT_OUT_OPTION: &str = "The realm's id. Default: that of the variable WOA
 const INSTEAD: &str = "The realm, in place of its word before the others";
 
 /// Nouns whose lists and entries can be shown as one node knows them, without asking the others.
-const STALE: [&str; 21] = [
+const STALE: [&str; 22] = [
     "realm",
     "client",
     "user",
@@ -56,6 +56,7 @@ const STALE: [&str; 21] = [
     "rules",
     "registration",
     "invite",
+    "idm",
     "lifecycle",
     "policy",
     "scope",

@@ -14,6 +14,7 @@ mod grant_type;
 pub(crate) mod group;
 mod group_request;
 mod idempotency;
+pub(crate) mod idm;
 pub(crate) mod import;
 pub(crate) mod input;
 pub(crate) mod invite;
@@ -144,6 +145,7 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
         Command::Registration(command) => registration::run(&operator, command).await,
         Command::Invite(command) => invite::run(&operator, command).await,
         Command::Rules(command) => rules::run(&operator, *command).await,
+        Command::Idm(command) => idm::run(&operator, command).await,
         Command::Policy(command) => policy::run(&operator, command).await,
         Command::Scope(command) => scope::run(&operator, command).await,
         Command::Exchange(command) => exchange::run(&operator, command).await,

@@ -224,6 +224,7 @@ pub(crate) async fn create(call: Call<CreateGroup>) -> Result<Created<GroupView>
         labels: labels(&body.labels),
         attributes: parts(&body.attributes),
         external_id: body.external_id.clone(),
+        manager: None,
     };
     let key = call.idempotency_key(realm.as_str())?;
     let done = call.transact(|tx| {

@@ -153,6 +153,12 @@ pub(crate) struct UserView {
     #[serde(flatten)]
     fields: UserFields,
     ssh_keys: Vec<SshKeyView>,
+    /// The identity manager that they belong to; left out for the realm's own people.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    identity_manager: Option<String>,
+    /// The fields that come from there, as SCIM names them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    managed_fields: Option<Vec<String>>,
     /// When the first of the certificates ends, as far as their texts are known; only where one person is shown.
     #[serde(skip_serializing_if = "Option::is_none")]
     certificate_ends_ms: Option<u64>,
@@ -183,6 +189,8 @@ impl UserView {
             },
             fields: fields(user)?,
             ssh_keys: ssh_keys.collect(),
+            identity_manager: row.managed.as_ref().map(|managed| managed.manager.clone()),
+            managed_fields: row.managed.as_ref().map(|managed| managed.fields.clone()),
             certificate_ends_ms: None,
             created_ms: row.created_ms,
             modified_ms: row.modified_ms,

@@ -6,7 +6,7 @@ use woad_attribute_certificates::Name;
 use crate::commands::labels::written;
 use crate::table::{self, cell, is, list};
 
-const FIELDS: [(&str, &str); 21] = [
+const FIELDS: [(&str, &str); 23] = [
     ("id", "id"),
     ("user name", "user_name"),
     ("name", "name"),
@@ -15,6 +15,8 @@ const FIELDS: [(&str, &str); 21] = [
     ("authorities", "authorities"),
     ("service account", "service_account"),
     ("e-mail", "emails"),
+    ("identity manager", "identity_manager"),
+    ("from there", "managed_fields"),
     ("external id", "external_id"),
     ("affiliation", "affiliation"),
     ("employment", "enterprise"),
