@@ -9,6 +9,7 @@ mod client_form;
 mod groups;
 mod history;
 mod home;
+mod identity_managers;
 mod overview;
 mod own_applications;
 mod people;
@@ -33,6 +34,7 @@ pub fn routes() -> Routes<Services> {
         groups::routes(),
         applications::routes(),
         access::routes(),
+        identity_managers::routes(),
         history::routes(),
         settings::routes(),
         try_it::routes(),

@@ -30,6 +30,8 @@ pub enum Place {
     Applications,
     /// Scopes and policies.
     Access,
+    /// Directories and providers from which people come.
+    IdentityManagers,
     /// What happened.
     History,
     /// The organisation's settings and looks.
@@ -38,13 +40,14 @@ pub enum Place {
 
 impl Place {
     const OWN: [Self; 4] = [Self::Home, Self::Account, Self::OwnGroups, Self::OwnApplications];
-    const OF_ALL: [Self; 8] = [
+    const OF_ALL: [Self; 9] = [
         Self::Overview,
         Self::Requests,
         Self::People,
         Self::Groups,
         Self::Applications,
         Self::Access,
+        Self::IdentityManagers,
         Self::History,
         Self::Settings,
     ];
@@ -63,6 +66,7 @@ impl Place {
             Self::Groups => "/groups",
             Self::Applications => "/applications",
             Self::Access => "/access",
+            Self::IdentityManagers => "/identity-managers",
             Self::History => "/history",
             Self::Settings => "/settings",
         }
@@ -80,6 +84,7 @@ impl Place {
             Self::Groups => "menu-groups",
             Self::Applications => "menu-applications",
             Self::Access => "menu-access",
+            Self::IdentityManagers => "idm-title",
             Self::History => "menu-history",
             Self::Settings => "menu-settings",
         }
@@ -96,7 +101,7 @@ impl Place {
             Self::People => &[Right::FindPeople],
             Self::Groups => &[Right::ReadPeople],
             Self::Applications => &[Right::ReadClients],
-            Self::Access | Self::Settings => &[Right::ReadRealm],
+            Self::Access | Self::IdentityManagers | Self::Settings => &[Right::ReadRealm],
             Self::History => &[Right::ReadHistory],
         }
     }

@@ -90,6 +90,7 @@ fn refusal(lang: Lang, refused: &IssueRefused, about_person: bool) -> Option<Str
         IssueRefused::TooLarge => "rules-of-access-why-too-large",
         IssueRefused::Stopped(stopped) => match stopped.by {
             Obstacle::Suspended => "rules-of-access-why-suspended",
+            Obstacle::Unconfirmed => "idm-unconfirmed",
             Obstacle::Ended => "rules-of-access-why-ended",
             Obstacle::FactorNotShown | Obstacle::FactorMissing => "rules-of-access-why-factor",
             Obstacle::TemporaryPassword => "rules-of-access-why-password",

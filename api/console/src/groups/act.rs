@@ -63,6 +63,8 @@ enum Why {
     TooMany,
     /// The group gives rights that whoever asks has not.
     Outranked,
+    /// The membership comes from their identity manager.
+    Managed,
 }
 
 impl From<MemberError> for Why {
@@ -71,6 +73,7 @@ impl From<MemberError> for Why {
             MemberError::NoSuchGroup | MemberError::NoSuchUser => Self::Gone,
             MemberError::TooMany => Self::TooMany,
             MemberError::Span => Self::Over,
+            MemberError::Owned => Self::Managed,
         }
     }
 }
@@ -95,6 +98,7 @@ impl Why {
             Self::LongerThanAbove => lang.with("group-page-not-longer", "name", name),
             Self::Over => lang.with("group-page-not-over", "name", name),
             Self::TooMany => lang.with("group-page-not-many", "name", name),
+            Self::Managed => lang.with("idm-membership", "name", name),
             Self::Outranked => lang.with("group-page-not-outranked", "name", name),
         }
     }

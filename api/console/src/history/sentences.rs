@@ -123,6 +123,16 @@ pub(super) const SENTENCES: &[(&str, &str, &[Part])] = &[
     ("rules.sign", "history-rules-sign", &[Person("")]),
     ("rules.sign_for", "history-rules-sign-for", &[Person("")]),
     ("rules.ask_again", "history-rules-ask-again", &[Person("")]),
+    // Identity managers.
+    ("idm.create", "history-idm-create", &[Text("")]),
+    ("idm.update", "history-idm-update", &[Text("")]),
+    ("idm.delete", "history-idm-delete", &[Text("")]),
+    ("idm.add_key", "history-idm-add-key", &[Text("")]),
+    ("idm.remove_key", "history-idm-remove-key", &[Text("")]),
+    ("idm.agree", "history-idm-agree", &[Text("")]),
+    ("idm.sync", "history-idm-sync", &[Text("")]),
+    ("idm.groups_missing", "history-idm-groups-missing", &[Text(""), Person("user")]),
+    ("user.set_manager", "history-user-set-manager", &[Person(""), Text("to_manager")]),
     // The organisation.
     ("realm.create", "history-realm-create", &[]),
     ("realm.update", "history-realm-update", &[]),

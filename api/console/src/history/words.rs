@@ -129,7 +129,7 @@ impl Words<'_, '_> {
 
     /// Who did it.
     pub(super) fn by(&self, said: Option<&Said<'_>>) -> Result<Sentence, Abort> {
-        let Some(Said { actor: Actor { kind, id, .. }, .. }) = said else {
+        let Some(Said { actor: Actor { kind, id, job, .. }, .. }) = said else {
             return Ok(Sentence::bare("history-by-unknown"));
         };
         let named = |message, named| Sentence { message, names: vec![("name", named)] };
@@ -139,7 +139,9 @@ impl Words<'_, '_> {
             "client" => named("history-by", self.client(id)?),
             "operator" => named("history-by-operator", Named::plain(&**id)),
             "anonymous" => Sentence::bare("history-by-nobody"),
-            _ => Sentence::bare("history-by-itself"),
+            _ => job
+                .strip_prefix("idm:")
+                .map_or(Sentence::bare("history-by-itself"), |id| named("history-by", Named::plain(id))),
         })
     }
 

@@ -13,6 +13,7 @@ use woad_identity::listing::OfRealm;
 use woad_identity::realm::Admission;
 use woad_identity::{UserId, outbox, rules};
 
+use crate::identity_managers;
 use crate::people::filter;
 
 /// Accounts of which it is looked up who still uses them.
@@ -80,6 +81,14 @@ pub(super) fn affairs(view: &View<'_>, visitor: &Visitor) -> Result<Vec<Need>, A
     if outbox::is_mail_stuck(view)? {
         let button = support::asked(&realm.row).map(|href| (href, lang.text("overview-ask")));
         needs.push(Need { words: lang.text("overview-mail"), detail: lang.text("overview-mail-detail"), button });
+    }
+    for manager in woad_directory::statuses(view, realm, &visitor.caller)? {
+        let (href, detail) =
+            (identity_managers::href(&manager.id), identity_managers::warnings(lang, &manager).join(" "));
+        if !detail.is_empty() {
+            let words = lang.with("idm-needs-you", "name", manager.name.as_str());
+            needs.push(Need::new(words, detail, &href, lang.text("overview-review")));
+        }
     }
     let takes_people = realm.row.settings()?.registration != Admission::Off;
     if takes_people && rules::get(view, &realm.key)?.is_none() {

@@ -229,6 +229,10 @@ fn changes(lang: Lang, form: &Form, person: &User) -> Result<UserPatch, Faults> 
 fn refused(lang: Lang, error: UpdateUserError) -> Faults {
     let (field, key) = match error {
         UpdateUserError::NameTaken => ("user-name", "person-name-taken"),
+        UpdateUserError::Owned(owned) => {
+            let found = SEEN.into_iter().chain(MORE).find(|(field, ..)| field.of_scim() == owned.0);
+            (found.map_or("user-name", |(_, id, _)| id), "idm-owned")
+        }
         UpdateUserError::Erased => ("user-name", "person-not-erased"),
         UpdateUserError::EmailTaken => ("email", "person-email-taken"),
         UpdateUserError::Invalid(invalid) => {

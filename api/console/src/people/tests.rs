@@ -17,15 +17,7 @@ const END: u64 = 1_850_000_000_000;
 
 fn world_with_atlas() -> World {
     let world = World::new();
-    let new = NewGroup {
-        id: ATLAS,
-        name: "atlas".into(),
-        parent: None,
-        description: String::new(),
-        labels: Vec::new(),
-        attributes: Vec::new(),
-        external_id: String::new(),
-    };
+    let new = NewGroup { id: ATLAS, name: "atlas".into(), ..NewGroup::default() };
     world.decided(|tx| group::create(tx, &vo(), &new, &Caller::system()));
     world
 }

@@ -25,6 +25,8 @@ pub(super) fn of_sheet(lang: Lang, sheet: &str, realm: &Stored<Realms>) -> Resul
             Admission::Open => "settings-registration-open-hint",
         }),
         "second-factor" => second_factor(lang, row)?,
+        "passwords" if row.passwords_for_administrators_only => lang.text("settings-passwords-administrators-now"),
+        "passwords" => lang.text("settings-passwords-everybody-now"),
         "fields" => match asked_words(lang, row).as_slice() {
             [] => lang.text("settings-fields-none"),
             asked => lang.with("settings-fields-now", "fields", lang.list(asked)),

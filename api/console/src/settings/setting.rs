@@ -38,6 +38,8 @@ pub(super) enum Kind {
     One(&'static [(&'static str, &'static str, &'static str)]),
     /// A language that mails can have.
     Language,
+    /// A box to tick.
+    Tick,
 }
 
 /// All settings of a realm by their names, as a form has them.
@@ -51,6 +53,7 @@ fn stored(realm: &Stored<Realms>) -> Result<Map<String, Value>, Abort> {
 fn text(value: Option<&Value>) -> String {
     match value {
         Some(Value::String(text)) => text.clone(),
+        Some(Value::Bool(true)) => "true".to_owned(),
         // Nothing is said of what is not set.
         Some(Value::Number(number)) if number.as_u64() != Some(0) => number.to_string(),
         _ => String::new(),
@@ -65,13 +68,14 @@ impl Setting {
             Kind::Line("url") => "settings-no-page",
             Kind::Days => "settings-no-days",
             Kind::Groups => "settings-no-groups",
-            Kind::Line(_) | Kind::One(_) | Kind::Language => "register-wrong",
+            Kind::Line(_) | Kind::One(_) | Kind::Language | Kind::Tick => "register-wrong",
         }
     }
 
     fn typed(&self, lang: Lang, now: &str) -> Typed {
         match self.kind {
             Kind::Line(mode) => Typed::Line(mode),
+            Kind::Tick => Typed::Tick,
             Kind::Days => Typed::Line("numeric"),
             Kind::Groups => Typed::Line("text"),
             Kind::One(all) => {
@@ -143,6 +147,7 @@ pub(super) fn patch(
                 patch.display_name = Some(to.clone());
                 continue;
             }
+            Kind::Tick => (!to.is_empty()).into(),
             Kind::Days if to.is_empty() => 0.into(),
             Kind::Days => match to.parse::<u32>() {
                 Ok(days) => days.into(),

@@ -108,6 +108,19 @@ pub(super) const SHEETS: &[Sheet] = &[
             setting("second_factor_groups", "settings-factor-groups", "settings-groups-hint", Kind::Groups),
         ]),
     },
+    Sheet {
+        name: "passwords",
+        title: "settings-passwords",
+        asks: Asks::Settings(&[
+            setting(
+                "passwords_for_administrators_only",
+                "settings-passwords-administrators",
+                "settings-passwords-administrators-hint",
+                Kind::Tick,
+            ),
+            setting("hide_password_form", "settings-passwords-hidden", "settings-passwords-hidden-hint", Kind::Tick),
+        ]),
+    },
     Sheet { name: "fields", title: "settings-fields", asks: Asks::Needs },
     Sheet { name: "own-profile", title: "settings-own", asks: Asks::Own },
     Sheet {

@@ -48,6 +48,9 @@ fn notice(
     Ok(match obstacle::after(view, person, &[Amr::Password, Amr::OneTimePassword])? {
         None | Some(Obstacle::FactorNotShown) => None,
         Some(Obstacle::FactorMissing) => Some((lang.text("person-needs-factor"), None)),
+        Some(Obstacle::Suspended) if person.row.managed.as_ref().is_some_and(|managed| managed.suspended) => {
+            Some((lang.with("idm-suspended-there", "day", day(person.row.status_changed_ms)), None))
+        }
         Some(Obstacle::Suspended) => {
             let words = lang.with("person-suspended", "day", day(person.row.status_changed_ms));
             let back = may(visitor, view, Right::ChangePerson(id))?;
@@ -57,6 +60,7 @@ fn notice(
         Some(Obstacle::Ended) => {
             Some((lang.with("person-ended", "day", day(person.row.end_time_ms.saturating_sub(1))), None))
         }
+        Some(Obstacle::Unconfirmed) => Some((lang.text("idm-unconfirmed"), None)),
         Some(Obstacle::TemporaryPassword) => Some((lang.text("person-temporary-password"), None)),
         Some(Obstacle::RulesUnsigned) => Some((lang.text("person-has-to-sign"), None)),
         Some(Obstacle::ProfileIncomplete) => Some((lang.text("person-incomplete"), None)),
@@ -69,6 +73,7 @@ fn facts(visitor: &Visitor, person: &Stored<Users>, reads: bool) -> Vec<(String,
     let mut all = vec![("account-user-name", row.user_name.clone())];
     if reads {
         all.extend(row.emails.iter().map(|email| ("account-email", email.value.clone())));
+        all.extend(row.managed.as_ref().map(|managed| ("idm-one", managed.manager.clone())));
         all.push(("field-affiliation", row.affiliation.clone()));
         all.push(("field-phone", row.phones.first().map(|phone| phone.value.clone()).unwrap_or_default()));
         all.push(("account-since", moment::day(lang, row.created_ms).words));
