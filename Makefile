@@ -45,6 +45,11 @@ test: ## all tests, with real processes
 test-full: export WOAD_FULL = 1
 test-full: test ## the same, each test at its full size
 
+.PHONY: providers
+providers: ## the tests with directories and providers; from their results, the table in docs/identity-managers.md
+	-@WOAD_REQUIRE_ALL=1 $(MAKE) test ARGS="-E '$$(python3 scripts/providers.py filter)'"
+	@python3 scripts/providers.py write target/nextest/default/junit.xml
+
 .PHONY: chaos
 chaos: ## 500 seeds of the simulation, then the full fault matrix, as root; ARGS='--only F02,F08' or '--list': the matrix alone
 	@$(STEP) 'set-up' scripts/setup.sh test
@@ -106,6 +111,7 @@ bench: bench-quick ## the same, then 10⁶ people, 10⁶ families, 10⁷ tokens,
 	@$(SH) 'WOAD_BENCH_JSON=docs/performance-large.json exec "$$CARGO_TARGET_DIR/release/woad-benches" large $(LARGE)'
 	@$(SH) 'WOAD_BENCH_JSON=docs/performance-backup.json WOAD_PEERS="$$(scripts/peers.sh)" \
 		exec "$$CARGO_TARGET_DIR/release/woad-benches" backup $(PEOPLE)'
+	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" directory'
 	@python3 scripts/performance.py tables
 
 .PHONY: bench-lists
@@ -115,6 +121,10 @@ bench-lists: bench-build ## people, groups and lists alone: 10⁶ people and mem
 .PHONY: bench-import
 bench-import: bench-build ## woadctl import beside the same people made by SCIM; PEOPLE=100000: as many
 	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" import $(PEOPLE)'
+
+.PHONY: bench-directory
+bench-directory: bench-build ## 50,000 people from slapd beside as many made by SCIM; PEOPLE=10000: as many
+	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" directory $(PEOPLE)'
 
 .PHONY: bench-backup
 bench-backup: bench-build ## backup and restore of 10⁶ people beside tar, zstd and age of the same data; PEOPLE=100000: as many

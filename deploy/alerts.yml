@@ -77,6 +77,11 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "{{ $value }} accounts or clients of {{ $labels.job }} are to end at once: woadctl lifecycle show tells whose"}
+      - alert: WoadIdentityManagerNeedsAttention
+        expr: max by (job) (woad_identity_manager_warnings) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "A directory or provider of {{ $labels.job }} needs somebody: woadctl idm list tells which, and why"}
       - alert: WoadCertificateEnds
         expr: >-
           (woad_tls_certificate_not_after_timestamp_seconds > 0) - time() < 14 * 86400

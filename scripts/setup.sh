@@ -4,11 +4,11 @@
 #
 #   build   what `cargo build` needs: C++ compiler, libclang (bindgen reads RocksDB's header), RocksDB (scripts/rocksdb.sh)
 #   package and what packages and the container image are made with: buildah, jq, the authorities of the web
-#   bench   and what Woad is measured beside, and slowed down with: Node with npm, zstd, strace
+#   bench   and what Woad is measured beside, and slowed down with: Node with npm, zstd, strace, slapd
 #   test    all of these, and what the whole-system tests look at Woad with: Prometheus, Python with venv, curl, Chromium,
 #           Apache's program with mod_auth_openidc, nginx and HAProxy (the tests start them with configurations of their own; no
-#           service is set up), rpm and Ansible, age, the grid's clients of VOMS, oidc-agent, XRootD; and what the fault lab
-#           breaks it with: iproute2, nftables, e2fsprogs, libfaketime
+#           service is set up), rpm and Ansible, age, the grid's clients of VOMS, oidc-agent, XRootD, Samba; and what the
+#           fault lab breaks it with: iproute2, nftables, e2fsprogs, libfaketime
 #   verify  and rustfmt, clippy
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
@@ -73,6 +73,8 @@ if wants bench; then
     node_ready || clients+=(nodejs npm)
     have_tool strace || clients+=(strace)
     have zstd || clients+=(zstd)
+    have_tool slapd || clients+=(slapd)
+    have ldapmodify || clients+=(ldap-utils)
 fi
 if [[ $level == package ]]; then
     have buildah || missing+=(buildah)
@@ -99,6 +101,8 @@ if wants test; then
     have ansible-playbook || clients+=(ansible-core)
     # The mail server that the outbox is tried with.
     have_tool exim4 || clients+=(exim4-daemon-light)
+    # Active Directory.
+    [[ -d /usr/share/samba/setup ]] && have_tool samba || clients+=(samba-ad-dc samba-ad-provision samba-dsdb-modules samba-vfs-modules)
     # What opens a backup without Woad.
     have age || clients+=(age)
     # The fault lab's: namespaces, packet filter, disks, system calls, clocks.
@@ -167,7 +171,9 @@ install_quietly() ( # packages
         chmod 0755 "$policy"
     fi
     apt install -y --no-install-recommends "$@"
-    for name in nginx haproxy; do
+    local services=(nginx haproxy slapd)
+    [[ " $* " != *" samba-ad-dc "* ]] || { services+=(samba-ad-dc smbd nmbd winbind) && set -- "$@" smbd nmbd winbind; }
+    for name in "${services[@]}"; do
         if [[ " $* " == *" $name "* ]] && have systemctl; then systemctl disable --quiet "$name" >&2 || true; fi
     done
 )

@@ -10,6 +10,7 @@ mod bench;
 mod beside_writes;
 mod code;
 mod crowd;
+mod directory;
 mod disk;
 mod durable;
 mod empty;
@@ -75,6 +76,7 @@ const USAGE: &str = "usage: woad-benches quick                (everything that i
                                             --families N, --tokens N: as many)\n\
     woad-benches lists [N]                 (a million people, or N, at one node, and every list of them)\n\
     woad-benches import [N]                (10⁴ people, or N, by `woadctl import`, beside the same by SCIM)\n\
+    woad-benches directory [N]             (50,000 people, or N, from slapd, beside as many by SCIM)\n\
     woad-benches backup [N]                (backup and restore of a million people, or N, beside tar, zstd and age)\n\
     woad-benches signer ES256|RS256 PORT   (what a token costs at least: started by quick)\n\
     woad-benches voms-signer PORT          (the same of an attribute certificate)\n";
@@ -97,6 +99,8 @@ fn main() -> ExitCode {
         ["lists", count] => count.parse().context("no count of people").and_then(lists::run),
         ["import"] => import::run(10_000),
         ["import", count] => count.parse().context("no count of people").and_then(import::run),
+        ["directory"] => directory::run(50_000),
+        ["directory", count] => count.parse().context("no count of people").and_then(directory::run),
         ["backup"] => backup::run(1_000_000),
         ["backup", count] => count.parse().context("no count of people").and_then(backup::run),
         ["signer", alg, port] => signer::run(alg, port),

@@ -18,7 +18,7 @@ use crate::monitoring::save_in;
 use crate::prometheus::{PATIENCE, Prometheus, Waits};
 
 /// The alerts that are caused here.
-pub(crate) const CAUSED: [&str; 15] = [
+pub(crate) const CAUSED: [&str; 16] = [
     "WoadBackupOld",
     "WoadCertificateEnds",
     "WoadClockWrong",
@@ -26,6 +26,7 @@ pub(crate) const CAUSED: [&str; 15] = [
     "WoadDiskFull",
     "WoadDiskShort",
     "WoadEndsWait",
+    "WoadIdentityManagerNeedsAttention",
     "WoadMailStuck",
     "WoadMemberBehind",
     "WoadMemberSilent",
@@ -139,6 +140,9 @@ impl World {
     /// backups; too many requests; a disk that fills.
     async fn neglect(&mut self) -> Result<()> {
         self.end_many().await?;
+        let (managers, keyless) =
+            (format!("/v1/realms/{}/identity-managers", self.realm.id), json!({ "id": "hr", "preset": "scim" }));
+        self.cluster.node(0)?.admin.post(&managers, &keyless).await?.expect(201)?;
         let (place, away) = (self.folder.path().join("backups"), self.folder.path().join("away"));
         save_in(&self.cluster, &place).await?;
         let saved = async || {
@@ -181,7 +185,9 @@ impl World {
         for node in &mut self.cluster.nodes {
             node.ready().await?;
         }
-        self.prometheus.fires(&["WoadMailStuck", "WoadEndsWait"], 2 * PATIENCE).await
+        self.prometheus
+            .fires(&["WoadMailStuck", "WoadEndsWait", "WoadIdentityManagerNeedsAttention"], 2 * PATIENCE)
+            .await
     }
 
     /// The leader is lost while much is written.

@@ -1,0 +1,192 @@
+//! A directory: `slapd` on loopback, with a configuration and a database of its own.
+
+use std::fmt::Write as _;
+use std::fs;
+use std::net::SocketAddr;
+use std::path::Path;
+use std::process::Stdio;
+use std::time::Duration;
+
+use anyhow::{Context as _, Result};
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
+use rustix::process::{Pid, Signal, kill_process};
+use serde_json::{Value, json};
+use tempfile::TempDir;
+use tokio::net::TcpStream;
+use tokio::process::{Child, Command};
+
+use crate::authority::Authority;
+use crate::person::PASSWORD;
+use crate::wait::eventually;
+use crate::{ports, tools};
+
+const PROGRAM: &str = "/usr/sbin/slapd";
+
+/// `woad` may read everything in pages, `limited` twelve entries. As many servers do, it lets in whoever names an entry and no
+/// password.
+const CONFIGURATION: &str = "include /etc/ldap/schema/core.schema
+include /etc/ldap/schema/cosine.schema
+include /etc/ldap/schema/inetorgperson.schema
+modulepath /usr/lib/ldap
+moduleload back_mdb
+allow bind_anon_dn
+TLSCertificateFile FOLDER/server.pem
+TLSCertificateKeyFile FOLDER/server.key
+database mdb
+maxsize 2000000000
+dbnosync
+suffix dc=lab
+rootdn cn=root,dc=lab
+rootpw root
+directory FOLDER
+index objectClass,uid,mail,member,entryUUID eq
+limits dn.exact=cn=woad,dc=lab size.soft=5 size.hard=5 size.prtotal=unlimited
+limits dn.exact=cn=limited,dc=lab size.prtotal=12
+access to attrs=userPassword by anonymous auth
+access to * by users read
+";
+
+/// A running server.
+pub struct Slapd {
+    plain: SocketAddr,
+    secure: SocketAddr,
+    authority: String,
+    child: Option<Child>,
+    folder: TempDir,
+}
+
+impl Slapd {
+    /// The password of the accounts that search.
+    pub const SECRET: &str = "s3cret of the directory";
+
+    /// Whether the programs are there.
+    #[must_use]
+    pub fn is_installed() -> bool {
+        Path::new(PROGRAM).exists() && tools::missing(&["ldapmodify"]).is_empty()
+    }
+
+    /// The entry of somebody who signs in with [`PASSWORD`], below this name.
+    #[must_use]
+    pub fn person_at(dn: &str, uid: &str) -> String {
+        let dn = BASE64_STANDARD.encode(dn);
+        format!(
+            "dn:: {dn}\nobjectClass: inetOrgPerson\nuid: {uid}\ncn: Test {uid}\ngivenName: Test\nsn: {uid}\n\
+             displayName: Test {uid}\nmail: {uid}@lab.example\nuserPassword: {PASSWORD}\n\n"
+        )
+    }
+
+    /// The same below [the usual name](Self::dn).
+    #[must_use]
+    pub fn person(uid: &str) -> String {
+        Self::person_at(&Self::dn(uid), uid)
+    }
+
+    /// The usual name of somebody's entry.
+    #[must_use]
+    pub fn dn(uid: &str) -> String {
+        format!("uid={uid},dc=lab")
+    }
+
+    /// The entry `cn=NAME,dc=lab` of a group. Its schema wants a member, so the root is in all.
+    pub fn group(name: &str, members: impl IntoIterator<Item = String>) -> String {
+        let start = format!("dn: cn={name},dc=lab\nobjectClass: groupOfNames\ncn: {name}\nmember: cn=root,dc=lab\n");
+        let entry = members.into_iter().fold(start, |mut entry, dn| {
+            // Writing to a string cannot fail.
+            let _ = writeln!(entry, "member:: {}", BASE64_STANDARD.encode(dn));
+            entry
+        });
+        entry + "\n"
+    }
+
+    /// One with these entries, and a certificate of this authority.
+    ///
+    /// # Errors
+    /// When they are refused, or it does not start.
+    pub async fn start(entries: &str, authority: &Authority) -> Result<Self> {
+        let folder = TempDir::with_prefix("woad-slapd-")?;
+        let at = folder.path().to_string_lossy().into_owned();
+        authority.issue(&["localhost", "127.0.0.1"], folder.path())?;
+        fs::write(folder.path().join("slapd.conf"), CONFIGURATION.replace("FOLDER", &at))?;
+        let account = |name: &str| {
+            format!("dn: cn={name},dc=lab\nobjectClass: person\nsn: {name}\nuserPassword: {}\n\n", Self::SECRET)
+        };
+        let top = "dn: dc=lab\nobjectClass: dcObject\nobjectClass: organization\no: Lab\n\n";
+        fs::write(folder.path().join("all.ldif"), [top, &account("woad"), &account("limited"), entries].concat())?;
+        tools::run("/usr/sbin/slapadd", &["-q", "-f", &format!("{at}/slapd.conf"), "-l", &format!("{at}/all.ldif")])?;
+        let authority = authority.pem().to_owned();
+        let mut slapd = Self { plain: ports::free()?, secure: ports::free()?, authority, child: None, folder };
+        slapd.resume().await?;
+        Ok(slapd)
+    }
+
+    /// Starts it again.
+    ///
+    /// # Errors
+    /// When it does not.
+    pub async fn resume(&mut self) -> Result<()> {
+        let mut command = Command::new(PROGRAM);
+        command.args(["-d", "0", "-h", &format!("{} {}", self.starttls(), self.ldaps()), "-f"]);
+        command.arg(self.folder.path().join("slapd.conf")).stdin(Stdio::null()).kill_on_drop(true);
+        self.child = Some(command.spawn()?);
+        eventually("slapd listens", Duration::from_secs(30), async || TcpStream::connect(self.secure).await.ok())
+            .await
+            .map(drop)
+    }
+
+    fn signal(&self, signal: Signal) -> Result<()> {
+        let pid = self.child.as_ref().and_then(Child::id).and_then(|id| Pid::from_raw(i32::try_from(id).ok()?));
+        Ok(kill_process(pid.context("slapd does not run")?, signal)?)
+    }
+
+    /// Ends it.
+    ///
+    /// # Errors
+    /// When it does not run.
+    pub async fn stop(&mut self) -> Result<()> {
+        self.signal(Signal::TERM)?;
+        self.child.take().context("slapd does not run")?.wait().await?;
+        Ok(())
+    }
+
+    /// Has it take connections, and answer nothing.
+    ///
+    /// # Errors
+    /// When it does not run.
+    pub fn hang(&self) -> Result<()> {
+        self.signal(Signal::STOP)
+    }
+
+    /// Its address for TLS.
+    #[must_use]
+    pub fn ldaps(&self) -> String {
+        format!("ldaps://{}", self.secure)
+    }
+
+    /// Its address for STARTTLS.
+    #[must_use]
+    pub fn starttls(&self) -> String {
+        format!("ldap://{}", self.plain)
+    }
+
+    /// The settings of an identity manager that reads it.
+    #[must_use]
+    pub fn settings(&self) -> Value {
+        json!({
+            "servers": self.ldaps(), "bind_dn": "cn=woad,dc=lab", "bind_password": Self::SECRET, "base": "dc=lab",
+            "certificate": self.authority,
+        })
+    }
+
+    /// Adds entries, or makes the changes that an LDIF names.
+    ///
+    /// # Errors
+    /// When one is refused.
+    pub fn modify(&self, ldif: &str) -> Result<()> {
+        let file = self.folder.path().join("change.ldif");
+        fs::write(&file, ldif)?;
+        let words =
+            ["-a", "-x", "-H", &self.starttls(), "-D", "cn=root,dc=lab", "-w", "root", "-f", &file.to_string_lossy()];
+        tools::run("ldapmodify", &words).map(drop)
+    }
+}

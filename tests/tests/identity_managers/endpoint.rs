@@ -1,0 +1,74 @@
+//! The web service that tells groups and attributes: asked by us, and offered by us.
+
+use anyhow::{Result, ensure};
+use http::Method;
+use serde_json::{Value, json};
+use woad_tests::{PASSWORD, Person};
+
+use crate::mock_provider::MockProvider;
+use crate::provider::{mira, world};
+use crate::world::{World, groups, with};
+
+fn told(group: &str) -> Value {
+    json!({ "groups": [{ "name": group }], "authorizations": { "site": ["cern", "desy"] } })
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_endpoint_decides_on_groups_and_is_asked_again_before_a_token() -> Result<()> {
+    let (world, provider) = world(&json!({})).await?;
+    let settings = json!({ "endpoint": format!("{}/people", provider.origin), "endpoint_user": "u", "endpoint_password": "p", "max_age": "0" });
+    world.change("op", &settings).await?;
+    provider.answer("/people?1001", 200, told("atlas"));
+    let tokens = provider.sign_in(&world, "op", &with(&mira(), &json!({ "groups": ["claimed"] }))).await?;
+    ensure!(groups(&tokens)? == "/op /op/atlas" && provider.asked("/people")[0].authorization == "Basic dTpw");
+    ensure!(world.user("mira").await?["attributes"][0]["value"] == "cern,desy");
+    provider.answer("/people?1001", 200, told("cms"));
+    let tokens = world.refresh(&tokens).await?;
+    provider.answer("/people?1001", 500, json!({}));
+    let tokens = world.refresh(&tokens).await?;
+    ensure!(groups(&tokens)? == "/op /op/cms");
+
+    provider.answer("/people?1001", 200, told("cms"));
+    world.change("op", &json!({ "max_age": "5m" })).await?;
+    let before = provider.asked("/people").len();
+    futures::future::try_join_all((0..8).map(|_| world.portal.refresh(world.at(), &tokens.refresh))).await?;
+    ensure!(provider.asked("/people").len() == before + 1, "not once for many requests");
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_endpoint_checks_the_passwords_of_an_old_user_table() -> Result<()> {
+    let world = World::new(1).await?;
+    let service = MockProvider::start(&world).await?;
+    let settings = json!({ "endpoint": format!("{}/people", service.origin), "certificate": world.authority.pem() });
+    world.connect("old", "endpoint", &settings).await?;
+    service.answer(&format!("/people?{PASSWORD}"), 200, with(&told("atlas"), &json!({ "id": 17, "userid": "ben" })));
+    ensure!(world.refusal("ben", "another password").await? == 403);
+    ensure!(
+        groups(&world.sign_in("Ben").await?)? == "/old /old/atlas" && world.user("ben").await?["external_id"] == "17"
+    );
+    service.state().is_down = true;
+    ensure!(world.refusal("ben", PASSWORD).await? == 503);
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn other_systems_read_groups_and_attributes_in_the_same_form() -> Result<()> {
+    let world = World::new(1).await?;
+    Person::create(world.admin(), &world.realm, "alice").await?;
+    for words in ["group create atlas", "member add atlas alice", "user attribute set alice site=cern"] {
+        world.woadctl(words)?;
+    }
+    let reader = woad_tests::Scim::client(world.admin(), &world.realm).await?;
+    let ask = async |id: &str, secret: &str, name: &str| {
+        let request = world.at().request(Method::GET, &format!("/authorizations?userid={name}"));
+        world.at().send(request.basic_auth(id, Some(secret))).await
+    };
+    let told = ask(&reader.id, &reader.secret, "alice").await?.expect(200)?.json()?;
+    ensure!(told == json!({ "groups": [{ "name": "atlas" }], "authorizations": { "site": ["cern"] } }), "{told}");
+    ask(&reader.id, "another", "alice").await?.expect(401)?;
+    ask(&world.storage.id, &world.storage.secret, "alice").await?.expect(403)?;
+    world.woadctl("user suspend alice")?;
+    ask(&reader.id, &reader.secret, "alice").await?.expect(404)?;
+    world.cluster.finish().await
+}

@@ -1,0 +1,16 @@
+//! People from directories and other providers: slapd, Samba as Active Directory, a second Woad, and mocks on loopback for what
+//! only products do that can't run here.
+
+#![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
+
+mod directory;
+mod endpoint;
+mod mock_directory;
+mod mock_provider;
+mod organisation;
+mod provider;
+mod provider_products;
+mod samba;
+mod scim;
+mod sync;
+mod world;
