@@ -28,8 +28,8 @@ pub fn https(services: Services) -> Router {
         routes().into_iter().map(|routes| routes.into_router(services.clone())).fold(Router::new(), Router::merge);
     let answers = Answers::from(Shape::OAuth).under("/scim", Shape::Scim).under("/voms", Shape::Problem);
     let answers = answers.under("/iam/api/client-registration", Shape::OAuth).under("/iam", Shape::Iam);
-    let answers = answers.with_pages(services);
-    edge::wrap(router, answers, metrics)
+    let answers = answers.with_pages(services.clone());
+    edge::wrap_realms(router, answers, metrics, Some(services))
 }
 
 #[cfg(test)]

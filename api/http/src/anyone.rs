@@ -2,6 +2,8 @@
 
 use http::request::Parts;
 use raft_store_core::{Abort, Freshness, StoreError, Stored, View};
+use woad_identity::ClientId;
+use woad_identity::client::registration;
 use woad_identity::realm::Realms;
 use woad_identity::{Caller, session};
 
@@ -32,18 +34,18 @@ pub struct AnyoneCall {
 impl<S: AsRef<Services> + Sync> Requirement<S> for AnyoneCall {
     const REQUIRES: Requires = Requires::Anyone;
 
-    async fn admit(state: &S, incoming: Incoming) -> Result<Self, Rejection> {
+    async fn admit(state: &S, mut incoming: Incoming) -> Result<Self, Rejection> {
         let services = state.as_ref();
-        let presented = in_header(&incoming.parts.headers).map_err(|error| error.respond(Shape::OAuth))?;
-        let secret = match presented {
-            // All access tokens are JWTs.
-            Some(token) if token.contains('.') => {
-                let call = BearerCall::take(services, incoming, Accepts::Header, Shape::OAuth).await?;
-                let caller = call.caller();
-                return Ok(Self { incoming: call.incoming, realm: call.realm, caller, secret: None });
-            }
-            presented => presented.map(str::to_owned),
-        };
+        let secret =
+            in_header(&incoming.parts.headers).map_err(|error| error.respond(Shape::OAuth))?.map(str::to_owned);
+        // All access tokens are JWTs.
+        if let Some(token) = secret.as_ref().filter(|token| token.contains('.'))
+            && !is_registration_token(services, &mut incoming, token).await?
+        {
+            let call = BearerCall::take(services, incoming, Accepts::Header, Shape::OAuth).await?;
+            let caller = call.caller();
+            return Ok(Self { incoming: call.incoming, realm: call.realm, caller, secret: None });
+        }
         let realm = host::realm(services, &incoming.context, &incoming.parts).await.map_err(no_realm)?;
         if let Some(secret) = &secret {
             let guarded = services.guard(&incoming.context, "", secret);
@@ -57,6 +59,17 @@ impl<S: AsRef<Services> + Sync> Requirement<S> for AnyoneCall {
         let caller = caller.unwrap_or_else(|| Caller::anonymous(context.client(), context.id.as_ref()));
         Ok(Self { incoming, realm, caller, secret })
     }
+}
+
+/// Whether a JWT is the imported registration access token of the client that the path names.
+async fn is_registration_token(services: &Services, incoming: &mut Incoming, token: &str) -> Result<bool, Rejection> {
+    let named = incoming.path_parameters().await.ok().and_then(|all| ClientId::parse(all.first()?).ok());
+    let Some(id) = named else { return Ok(false) };
+    let realm = host::realm(services, &incoming.context, &incoming.parts).await.map_err(no_realm)?;
+    let request = incoming.context.request();
+    let known =
+        services.store.view(&request, Freshness::Local, |view| registration::is_token(view, &realm.key, &id, token));
+    Ok(known.await.map_err(OAuthError::from)?.answer)
 }
 
 /// The person who is signed in, where one of our own pages sends the request. In any other the cookie does not count: it may

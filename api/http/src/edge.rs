@@ -21,10 +21,12 @@ use crate::answers::Answers;
 use crate::certificates::ClientChain;
 use crate::context::{Behind, Peer, RequestContext};
 use crate::error::{RequestRejected, Shape};
+use crate::issuer_path::{self, Routed};
 use crate::leftover::Leftover;
 use crate::limits::{MAX_HEADER_BYTES, MAX_HEADERS, MAX_URI_BYTES};
 use crate::load::{Admitted, Load};
 use crate::metrics::Metrics;
+use crate::services::Services;
 
 const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 /// Headers that may occur only once: of two values it would be unclear which one counts.
@@ -42,13 +44,25 @@ const DOUBLED_BELOW: [&str; 2] = ["//scim/", "//iam/"];
 
 /// Wraps a router: every request passes the checks here, and `answers` says what a refusal looks like.
 pub fn wrap(router: Router, answers: impl Into<Answers>, metrics: Metrics) -> Router {
+    wrap_realms(router, answers, metrics, None)
+}
+
+/// The same. With `realms`, what is below an issuer's path is served as well.
+pub fn wrap_realms(router: Router, answers: impl Into<Answers>, metrics: Metrics, realms: Option<Services>) -> Router {
+    let below = realms.map(|services| (services, router.clone()));
     let answers: Arc<Answers> = Arc::new(answers.into());
     let unknown = Arc::clone(&answers);
     router
         .fallback(move |request: Request| async move {
             let context = request.extensions().get::<RequestContext>().cloned();
             let context = context.unwrap_or_else(|| RequestContext::new(Peer::Unknown));
-            let (parts, _) = request.into_parts();
+            let (parts, body) = request.into_parts();
+            if let Some((services, routes)) = below
+                && let Some(found) = issuer_path::find(&services, &context, &parts).await
+            {
+                return issuer_path::answer(routes, Request::from_parts(parts, body), found).await;
+            }
+            drop(body);
             unknown.refuse(RequestRejected::NotFound, &context, &parts.uri, &parts.headers).await
         })
         .layer(from_fn(move |request: Request, next: Next| edge(Arc::clone(&answers), metrics.clone(), request, next)))
@@ -103,7 +117,8 @@ async fn edge(answers: Arc<Answers>, metrics: Metrics, request: Request, next: N
     if let Ok(id) = HeaderValue::from_str(&context.id) {
         response.headers_mut().insert(REQUEST_ID, id);
     }
-    let route = route.as_ref().map_or("other", |route| single(route.as_str()));
+    let routed = response.extensions().get::<Routed>().map_or("other", |routed| routed.0);
+    let route = route.as_ref().map_or(routed, |route| single(route.as_str()));
     let took = start.elapsed();
     metrics.answered(route, &method, response.status(), took);
     let micros = u64::try_from(took.as_micros()).unwrap_or(u64::MAX);
@@ -203,7 +218,6 @@ mod tests {
     use proptest::prelude::*;
 
     use super::*;
-    use crate::services::Services;
 
     fn checked(uri: &str, headers: &[(&'static str, &str)]) -> Result<(), RequestRejected> {
         let mut map = HeaderMap::new();

@@ -27,6 +27,7 @@ mod guarded;
 pub mod host;
 pub mod idempotency;
 pub mod incoming;
+mod issuer_path;
 pub mod json;
 mod leftover;
 pub mod limits;

@@ -43,7 +43,8 @@ pub use domain_error::{Class, DomainError, Refusal};
 pub use history::{audit, figures, outbox, refusal};
 pub use ids::{ClientId, GroupId, InvalidId, InvitationId, Kid, ManagerId, RealmId, RequestId, UserId, VoName};
 pub use joining::{
-    ending, erasure, group_request, invitation, last_use, letter_text, mail_count, mail_mark, registration, rules, uses,
+    ending, erasure, group_request, import, imported, invitation, last_use, letter_text, mail_count, mail_mark,
+    registration, rules, uses,
 };
 pub use people::{group, idm, obstacle, own_data, role, user, voms};
 pub use realms::{realm, restore, settings};

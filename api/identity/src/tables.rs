@@ -7,9 +7,9 @@ use crate::erasure::Search;
 use crate::ids::{RealmId, UserId};
 use crate::{
     audit, authorize, backchannel, client, code, consent, device, ending, erasure, exchange, factor, figures, group,
-    group_request, idm, invitation, keys, last_use, letter_text, link, mail_count, outbox, password, pending, policy,
-    realm, realm_scope, refresh, refusal, registration, restore, role, rules, session, settings, signin, token, user,
-    voms,
+    group_request, idm, imported, invitation, keys, last_use, letter_text, link, mail_count, outbox, password, pending,
+    policy, realm, realm_scope, refresh, refusal, registration, restore, role, rules, session, settings, signin, token,
+    user, voms,
 };
 
 /// What a table holds of people, and what becomes of it when one of them is deleted.
@@ -140,6 +140,8 @@ tables! {
     164 SCIM_KEYS: idm::ScimKeys => Nobody,
     // With the names of some whom the last one left out, until the next.
     165 SYNCHRONISATIONS: idm::Synchronisations => Passing,
+    // Keyed hashes and masked ids. They outlive a person, so that a later import does not make them again.
+    166 IMPORTS: imported::Imports => Nobody,
 }
 
 /// Indexes that came to tables with records.

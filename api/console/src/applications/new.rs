@@ -18,7 +18,7 @@ use woad_http::page::PageCall;
 use woad_http::{Form, Services};
 use woad_identity::access::{self, Right};
 use woad_identity::client::{self, ClientPatch, ClientSecret, CreateClientError, Created, NewClient};
-use woad_identity::discovery::endpoint;
+use woad_identity::discovery::DISCOVERY_PATH;
 use woad_identity::token::Profile;
 use woad_identity::{ClientId, realm};
 use woad_wire::client::Template as Kinds;
@@ -32,7 +32,6 @@ use crate::client_form::{self, Credentials, FORM, Questions, SCOPE};
 /// The field with the id that the application will have: sent twice, the form makes one.
 const ID: &str = "id";
 const APPROVED: &str = "approved_for_everybody";
-const DISCOVERY: &str = "/.well-known/openid-configuration";
 /// Those of the folded settings that are asked for at the beginning, by INDIGO's names.
 const AT_FIRST: [&str; 3] = [APPROVED, "scope-offline_access", "lines-post_logout_redirect_uris"];
 
@@ -185,7 +184,8 @@ async fn show_made(
 ) -> Result<Response, PageError> {
     let (lang, realm, name) = (visitor.lang(), &visitor.visit.call.realm.row, &created.client.client_name);
     let next = visitor.read(|view| {
-        let next = Kind::of(&created.client)?.next_step(lang, &endpoint(&realm.issuer, DISCOVERY));
+        let next = Kind::of(&created.client)?
+            .next_step(lang, &format!("{}{DISCOVERY_PATH}", realm.issuer.trim_end_matches('/')));
         Ok((next, visitor.shell(view, Place::Applications)?))
     });
     let (next, shell) = next.await?;

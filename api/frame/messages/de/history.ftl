@@ -202,4 +202,5 @@ history-idm-remove-key = Ein SCIM-Schlüssel von { $text } wurde entfernt
 history-idm-agree = { $text } durfte viele Personen auf einmal sperren
 history-idm-sync = Das Verzeichnis { $text } wurde gelesen
 history-idm-groups-missing = { $text } nannte keine Gruppen von { $person }
+history-user-import = Ein Zugang von { $person } wurde vom früheren Server übernommen
 history-user-set-manager = { $person } wurde zur Identitätsquelle { $text } verschoben

@@ -202,4 +202,5 @@ history-idm-remove-key = A SCIM key of { $text } was removed
 history-idm-agree = { $text } was allowed to suspend many people at once
 history-idm-sync = The directory { $text } was read
 history-idm-groups-missing = { $text } named no groups of { $person }
+history-user-import = Access of { $person } was taken over from the former server
 history-user-set-manager = { $person } was moved to the identity manager { $text }

@@ -202,4 +202,5 @@ history-idm-remove-key = Une clé SCIM de { $text } a été retirée
 history-idm-agree = { $text } a été autorisée à suspendre de nombreuses personnes à la fois
 history-idm-sync = L’annuaire { $text } a été lu
 history-idm-groups-missing = { $text } n’a indiqué aucun groupe de { $person }
+history-user-import = Un accès de { $person } a été repris de l’ancien serveur
 history-user-set-manager = Le compte de { $person } a été déplacé vers la source d’identité { $text }

@@ -202,4 +202,5 @@ history-idm-remove-key = Una chiave SCIM di { $text } è stata rimossa
 history-idm-agree = A { $text } è stato permesso di sospendere molte persone insieme
 history-idm-sync = La directory { $text } è stata letta
 history-idm-groups-missing = { $text } non ha indicato gruppi di { $person }
+history-user-import = Un accesso di { $person } è stato ripreso dal server precedente
 history-user-set-manager = L’account di { $person } è stato spostato nella fonte di identità { $text }

@@ -33,6 +33,12 @@ impl Problem {
         self
     }
 
+    /// What it says.
+    #[must_use]
+    pub fn detail(&self) -> &str {
+        &self.detail
+    }
+
     /// Its status.
     #[must_use]
     pub const fn status(&self) -> StatusCode {

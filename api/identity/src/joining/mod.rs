@@ -3,6 +3,8 @@
 pub mod ending;
 pub mod erasure;
 pub mod group_request;
+pub mod import;
+pub mod imported;
 pub mod invitation;
 pub mod last_use;
 pub mod letter_text;

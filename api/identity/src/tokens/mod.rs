@@ -8,7 +8,7 @@ pub mod consent;
 pub mod device;
 pub mod direct;
 pub mod discovery;
-mod endpoints;
+pub(crate) mod endpoints;
 pub mod exchange;
 pub mod grant;
 pub mod keys;

@@ -6,9 +6,9 @@ use serde::Deserialize;
 use super::jws::{Jws, JwsFault, NumericDate, given};
 use super::key_set::KeySet;
 use super::kinds::AssertionAlg;
-use crate::discovery::{PUSH_PATH, TOKEN_PATH, endpoint};
 use crate::ids::ClientId;
 use crate::token::OneOrMany;
+use crate::tokens::endpoints::{PUSH_PATH, TOKEN_PATH, is_endpoint};
 
 /// The only `client_assertion_type` there is.
 pub const ASSERTION_TYPE: &str = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer";
@@ -146,9 +146,11 @@ impl Assertion {
     /// See [`AssertionFault`].
     pub fn check(&self, issuer: &str, now: Timestamp) -> Result<(), AssertionFault> {
         let bare = |url: &str| url.strip_suffix('/').unwrap_or(url).to_owned();
-        let here = [bare(issuer), endpoint(issuer, TOKEN_PATH), endpoint(issuer, PUSH_PATH)];
+        let is_here = |url: &str| {
+            url == bare(issuer) || [TOKEN_PATH, PUSH_PATH].iter().any(|path| is_endpoint(issuer, url, path))
+        };
         let audience = self.claims.aud.values();
-        if audience.is_empty() || !audience.iter().all(|member| here.contains(&bare(member))) {
+        if audience.is_empty() || !audience.iter().all(|member| is_here(&bare(member))) {
             return Err(AssertionFault::Audience);
         }
         if now >= self.ends() {

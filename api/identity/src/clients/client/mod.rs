@@ -5,6 +5,7 @@ mod authenticate;
 mod certificate;
 mod create;
 mod end_tokens;
+pub(crate) mod former;
 mod home_page;
 pub(crate) mod jws;
 mod key_set;

@@ -20,6 +20,9 @@ pub struct SecretHash {
     /// When it was made, cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub created_ms: u64,
+    /// Whether what was hashed is the secret's SHA-256: the server that it was imported from knew no more.
+    #[prost(bool, tag = "3")]
+    pub of_digest: bool,
 }
 
 impl std::fmt::Debug for SecretHash {

@@ -1,6 +1,6 @@
 //! Client secrets: shown once, kept as HMAC-SHA-256 under a sealed key of the realm, compared in constant time.
 
-use aws_lc_rs::hmac;
+use aws_lc_rs::{digest, hmac};
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use raft_store_core::{Abort, Read, Sealed, Tx};
@@ -38,6 +38,11 @@ impl ClientSecret {
         fits.then(|| Self(Zeroizing::new(text.to_owned())))
     }
 
+    /// One that another server made, however short.
+    pub(super) fn former(text: &str) -> Self {
+        Self(Zeroizing::new(text.to_owned()))
+    }
+
     /// The secret, to show it.
     #[must_use]
     pub fn reveal(&self) -> &str {
@@ -60,21 +65,23 @@ impl SecretKey {
     }
 
     /// Binds the hash to the client, so that one record's hash is of no use in another's.
-    fn hash(&self, client: &str, secret: &str) -> hmac::Tag {
+    fn hash(&self, client: &str, secret: &[u8]) -> hmac::Tag {
         let mut context = hmac::Context::with_key(&self.0);
         context.update(PURPOSE);
         context.update(&[0]);
         context.update(client.as_bytes());
         context.update(&[0]);
-        context.update(secret.as_bytes());
+        context.update(secret);
         context.sign()
     }
 
     /// Whether the secret is one of the client's.
     pub(super) fn proves(&self, client: &str, secret: &str, kept: &[SecretHash]) -> bool {
-        let hash = self.hash(client, secret);
+        let plain = self.hash(client, secret.as_bytes());
         let mut proven = Choice::from(0);
         for known in kept {
+            let of_digest = || self.hash(client, digest::digest(&digest::SHA256, secret.as_bytes()).as_ref());
+            let hash = if known.of_digest { of_digest() } else { plain };
             proven |= hash.as_ref().ct_eq(&known.hash);
         }
         proven.into()
@@ -89,14 +96,27 @@ pub(super) fn set(
     row: &mut Client,
     secret: &ClientSecret,
 ) -> Result<(), Abort> {
-    let hash = SecretKey::load(tx, realm)?.hash(id.as_str(), secret.reveal()).as_ref().to_vec();
-    row.secrets = vec![SecretHash { hash, created_ms: tx.now().0 }];
+    let hash = SecretKey::load(tx, realm)?.hash(id.as_str(), secret.reveal().as_bytes()).as_ref().to_vec();
+    row.secrets = vec![SecretHash { hash, created_ms: tx.now().0, of_digest: false }];
     row.sealed_secret = if row.computes_with_secret()? {
         let Sealed(sealed) = tx.seal::<Clients>(&(realm.clone(), id.clone()), secret.reveal().as_bytes())?;
         sealed
     } else {
         Vec::new()
     };
+    Ok(())
+}
+
+/// The same for a secret of which only the SHA-256 is known. Under the realm's key that is kept as well as any other.
+pub(super) fn set_digest(
+    tx: &Tx<'_>,
+    realm: &RealmId,
+    id: &ClientId,
+    row: &mut Client,
+    digest: &[u8; 32],
+) -> Result<(), Abort> {
+    let hash = SecretKey::load(tx, realm)?.hash(id.as_str(), digest).as_ref().to_vec();
+    row.secrets = vec![SecretHash { hash, created_ms: tx.now().0, of_digest: true }];
     Ok(())
 }
 

@@ -20,7 +20,7 @@ use raft_store_core::{Abort, Read, Table as _};
 
 pub use change::{Renewal, RulesFault, RulesPatch};
 pub use record::{Reminded, RuleReminders, UsageRule, UsageRules};
-pub use set::{RulesError, plan, remove, set};
+pub use set::{RulesError, plan, remove, set, take_over};
 pub(crate) use sign::accept;
 pub use sign::{SignError, ask_again, sign, sign_at_joining, sign_for};
 pub use terms::{GRACE_MS, Terms};

@@ -100,3 +100,24 @@ fn put_terms(tx: &mut Tx<'_>, realm: &RealmId, rules: Option<Terms>) -> Result<(
     let Some(stored) = realm::get(tx, realm)? else { return Ok(()) };
     tx.put::<Realms>(realm.clone(), Realm { rules, ..stored.row })?.map_err(|_| Abort::corrupt("realm index"))
 }
+
+/// Gives a realm without rules those of another server, where they came at `since_ms`: signatures from then on count, and who has
+/// none is stopped, as there.
+///
+/// # Errors
+/// Inner: see [`RulesError`]; nothing is written then.
+pub fn take_over(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    (patch, since_ms): (&RulesPatch, u64),
+    caller: &Caller,
+) -> Decided<(), RulesError> {
+    access::may(tx, realm, caller, Right::Operate)?;
+    let terms = match set(tx, realm, patch, caller)?.into_inner() {
+        Ok(rules) => rules.terms,
+        Err(error) => return refuse(error),
+    };
+    let since_ms = since_ms.clamp(super::ASKED_AGAIN + 1, terms.since_ms);
+    put_terms(tx, realm, Some(Terms { since_ms, until_ms: since_ms, ..terms }))?;
+    Ok(TxDecision::Commit(Ok(())))
+}

@@ -59,6 +59,9 @@ pub enum CreateRealmError {
     /// A setting lies outside its limits.
     #[error(transparent)]
     Setting(SettingFault),
+    /// Nodes of the release before would name endpoints below the issuer's path.
+    #[error("an issuer can have a path once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
+    PathTooEarly,
     /// Not exactly one key for each algorithm was given.
     #[error("a realm begins with one key for each algorithm")]
     Keys,
@@ -73,6 +76,7 @@ impl Refusal for CreateRealmError {
             Self::IssuerHostMissing | Self::Hosts | Self::DisplayName(_) | Self::Setting(_) => {
                 (Class::Invalid, "invalid-realm")
             }
+            Self::PathTooEarly => (Class::Conflict, "upgrade-not-finalised"),
             Self::Keys => (Class::Unavailable, "unavailable"),
         }
     }
@@ -93,6 +97,9 @@ pub fn create(
     let allowed = access::may(tx, &new.id, caller, Right::Operate)?;
     if let Err(error) = check(new, keys) {
         return refuse(error);
+    }
+    if new.issuer.has_path() && tx.level() < raft_store_core::Level::PEOPLE {
+        return refuse(CreateRealmError::PathTooEarly);
     }
     if let Some(fault) = new.settings.fault_below(tx.level()) {
         return refuse(CreateRealmError::Setting(fault));

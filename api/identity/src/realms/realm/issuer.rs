@@ -7,7 +7,7 @@ use super::host::HostName;
 /// Longest issuer: it travels in every token.
 const MAX_ISSUER: usize = 255;
 
-/// An issuer: an `https` URL of a host alone, or `http` on loopback.
+/// An issuer: an `https` URL, or `http` on loopback. A path is only a name: endpoints are at the host's root all the same.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Issuer {
     text: String,
@@ -26,8 +26,8 @@ pub enum InvalidIssuer {
     /// It has user info, query or fragment.
     #[error("the issuer must not have user info, query or fragment")]
     Extra,
-    /// It has a path of its own.
-    #[error("the issuer must not have a path")]
+    /// Its path has an empty part, or other characters than letters, digits, `-`, `_` and `.`.
+    #[error("the parts of the issuer's path must be of letters, digits, `-`, `_` and `.`")]
     Path,
 }
 
@@ -56,14 +56,18 @@ impl Issuer {
         if extra || text.contains(['?', '#']) {
             return Err(InvalidIssuer::Extra);
         }
-        if url.path() != "/" {
+        let path = url.path().strip_suffix('/').unwrap_or(url.path());
+        let is_plain = |part: &str| {
+            !part.is_empty() && part.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-_.".contains(&byte))
+        };
+        if !path.split('/').skip(1).all(is_plain) {
             return Err(InvalidIssuer::Path);
         }
         // Relying parties compare bytes: what a parser would write differently is a mistake now rather than later.
         if url.as_str().trim_end_matches('/') != text.strip_suffix('/').unwrap_or(text) {
             return Err(InvalidIssuer::NotAUrl);
         }
-        let authority = text.split_once("://").map_or("", |(_, rest)| rest.strip_suffix('/').unwrap_or(rest));
+        let authority = text.split_once("://").and_then(|(_, rest)| rest.split('/').next()).unwrap_or_default();
         let host = HostName::parse(authority).map_err(|_| InvalidIssuer::NotAUrl)?;
         Ok(Self { text: text.to_owned(), host })
     }
@@ -72,6 +76,12 @@ impl Issuer {
     #[must_use]
     pub fn as_str(&self) -> &str {
         &self.text
+    }
+
+    /// Whether something follows the host.
+    #[must_use]
+    pub fn has_path(&self) -> bool {
+        self.text.trim_end_matches('/').matches('/').count() > 2
     }
 
     /// The host under which its endpoints are found.
@@ -91,6 +101,7 @@ mod tests {
             "https://iam.example.org",
             "https://iam.example.org/",
             "https://iam.example.org:8443",
+            "https://iam.example.org/auth/realms/x",
             "http://127.0.0.1:8080/",
             "http://localhost:8080",
             "https://[::1]:8443/",
@@ -107,7 +118,9 @@ mod tests {
             ("iam.example.org", NotAUrl),
             ("http://iam.example.org", NotHttps),
             ("ftp://iam.example.org", NotHttps),
-            ("https://iam.example.org/a", Path),
+            ("https://iam.example.org/a//b", Path),
+            ("https://iam.example.org/a%20b", Path),
+            ("https://iam.example.org/a/../b", NotAUrl),
             ("https://iam.example.org/?a", Extra),
             ("https://iam.example.org#a", Extra),
             ("https://u:p@iam.example.org", Extra),

@@ -252,6 +252,7 @@ const EVENTS: &[(&str, Effect)] = &[
     ("user.end_access", Takes(&[Kind::UserTokens])),
     ("user.grant_authority", GivesBack(&[Kind::Administrator, Kind::Reader])),
     ("user.grant_role", GivesBack(&[Kind::Role])),
+    ("user.import", Neither),
     ("user.link_identity", Neither),
     ("user.move_certificates", Neither),
     ("user.passkey_changed", Neither),

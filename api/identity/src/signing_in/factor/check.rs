@@ -147,7 +147,7 @@ pub(crate) fn check_passkey(
     allowed: &Allowed<'_>,
 ) -> Result<Result<Vec<Amr>, PasskeyFault>, Abort> {
     let mut factors = get(tx, &realm.key, user)?;
-    let is_theirs = assertion.user.is_empty() || assertion.user == user.0;
+    let is_theirs = assertion.user.is_empty() || assertion.person() == Some(user);
     let passkey = factors.passkeys.iter_mut().find(|one| is_theirs && one.id == assertion.id);
     let (Some(passkey), Some(party)) = (passkey, RelyingParty::of(&realm.row)) else {
         return Ok(Err(PasskeyFault::Unknown));

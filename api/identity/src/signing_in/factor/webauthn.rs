@@ -9,6 +9,7 @@ use serde::Deserialize;
 use super::cose::PublicKey;
 use super::record::Passkey;
 use super::relying_party::RelyingParty;
+use crate::ids::UserId;
 
 /// Longest credential id (§7.1).
 const MAX_ID: usize = 1023;
@@ -164,6 +165,12 @@ impl Attestation {
 }
 
 impl Assertion {
+    /// Whose passkey it says that it is. Those that were made for Keycloak have the id as text.
+    pub(crate) fn person(&self) -> Option<UserId> {
+        let bytes = <[u8; 16]>::try_from(self.user.as_slice()).ok().map(UserId);
+        bytes.or_else(|| UserId::parse(std::str::from_utf8(&self.user).ok()?).ok())
+    }
+
     /// What it says, if this passkey signed it.
     pub(super) fn check(&self, party: &RelyingParty, passkey: &Passkey) -> Result<Answered, PasskeyFault> {
         let site = (party.origin.as_str(), passkey.rp_id.as_str());

@@ -6,6 +6,7 @@ use subtle::ConstantTimeEq;
 use unicode_normalization::UnicodeNormalization;
 use zeroize::Zeroizing;
 
+use super::foreign::{self, Foreign};
 use super::policy::PasswordFault;
 
 /// Bytes of a password that are looked at: more is refused before it is hashed, and nothing is cut off.
@@ -38,12 +39,12 @@ impl Default for HashParams {
     }
 }
 
-/// Text that is no argon2 hash that could be computed here. Does not echo it.
+/// Text that is no hash that could be computed here. Does not echo it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("not an argon2 hash, or a dearer one than is computed")]
+#[error("the hash is of a kind that is not known here, or costs more than a sign-in may")]
 pub struct InvalidHash;
 
-/// A password's hash in the PHC string format. Never shown.
+/// A password's hash in the PHC string format, or as another server wrote it. Never shown.
 #[derive(Clone, PartialEq, Eq)]
 pub struct PasswordHash(Zeroizing<String>);
 
@@ -58,7 +59,14 @@ impl PasswordHash {
     ///
     /// # Errors
     /// When it is none, or one that costs more than a sign-in may.
-    pub fn parse(phc: &str) -> Result<Self, InvalidHash> {
+    pub fn parse(text: &str) -> Result<Self, InvalidHash> {
+        if Foreign::parse(text).is_some() {
+            return Ok(Self(Zeroizing::new(text.to_owned())));
+        }
+        let phc = match foreign::scheme(text) {
+            (scheme, rest) if scheme == "ARGON2" => rest,
+            _ => text,
+        };
         let parsed = phc::PasswordHash::new(phc).map_err(|_| InvalidHash)?;
         Algorithm::try_from(parsed.algorithm.as_str()).map_err(|_| InvalidHash)?;
         let params = argon2::Params::try_from(&parsed).map_err(|_| InvalidHash)?;
@@ -70,6 +78,11 @@ impl PasswordHash {
     /// The text, to seal it.
     pub(crate) fn reveal(&self) -> &str {
         &self.0
+    }
+
+    /// Whether it is of a kind that only other servers make.
+    pub(crate) fn is_foreign(&self) -> bool {
+        Foreign::parse(&self.0).is_some()
     }
 
     /// Whether it protects less than [`HashParams::default`] would.
@@ -148,7 +161,17 @@ pub fn hash_in(
 /// told at once, whosever hash it is compared with.
 #[must_use]
 pub fn verify_in(memory: &mut HashMemory, hash: &PasswordHash, password: &str) -> Verified {
-    let ok = prepare(password).is_ok_and(|prepared| compares(memory, hash, prepared.as_bytes()).unwrap_or(false));
+    let ok = prepare(password).is_ok_and(|prepared| {
+        // Other servers hash what was typed.
+        if let Some(foreign) = Foreign::parse(&hash.0) {
+            if foreign.is_quick() {
+                compares(memory, &dummy(), prepared.as_bytes());
+            }
+            return foreign.is_of(password.as_bytes());
+        }
+        let mut is = |password: &str| compares(memory, hash, password.as_bytes()).unwrap_or(false);
+        is(&prepared) || (*prepared != password && hash.is_weak() && is(password))
+    });
     Verified { ok, needs_rehash: ok && hash.is_weak() }
 }
 
@@ -290,13 +313,12 @@ mod tests {
     }
 
     #[test]
-    fn hashes_from_elsewhere_are_argon2_and_not_too_dear() {
+    fn argon2_from_elsewhere_is_not_too_dear() {
         let good = hashed("x").reveal().to_owned();
         assert!(PasswordHash::parse(&good).is_ok());
         assert!(PasswordHash::parse(&good.replace("argon2id", "argon2i")).is_ok());
         for bad in [
             "",
-            "$2b$12$abcdefghijklmnopqrstuuuuuuuuuuuuuuuuuuuuuuuuuuuuuuuu",
             "$argon2id$v=19$m=8,t=1,p=1$BwcHBwcHBwcHBwcHBwcHBw",
             &good.replace("m=8,", "m=131073,"),
             &good.replace("t=1,", "t=11,"),

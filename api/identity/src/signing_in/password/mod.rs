@@ -1,6 +1,7 @@
 //! Passwords: argon2id hashes, and which passwords are refused.
 
 mod block_list;
+mod foreign;
 mod hash;
 mod policy;
 mod record;
@@ -12,6 +13,6 @@ pub use hash::{
 };
 pub use policy::{PasswordFault, check_policy};
 pub use record::{Password, Passwords, temporary};
-pub(crate) use record::{is_temporary, purge, put, rehash, stored};
+pub(crate) use record::{is_temporary, purge, put, rehash, stored, write};
 pub(crate) use set::change;
 pub use set::{NoPassword, NoSuchUser, NotTemporary, remove, set, set_temporary};

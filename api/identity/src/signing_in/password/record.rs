@@ -94,7 +94,7 @@ pub(crate) fn put(
 }
 
 /// The same; `temporary`: they have to replace it.
-pub(super) fn write(
+pub(crate) fn write(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     user: UserId,

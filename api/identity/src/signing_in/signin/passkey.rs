@@ -7,7 +7,6 @@ use super::enter::{Arrived, NewSession, Progress, enter};
 use super::last_login;
 use crate::access::{Allowed, Caller};
 use crate::factor::{self, Assertion, PasskeyFault};
-use crate::ids::UserId;
 use crate::obstacle::{self, Obstacle, Way};
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
@@ -39,7 +38,7 @@ pub fn with_passkey(
     device: Option<&str>,
     caller: &Caller,
 ) -> Decided<Progress, PasskeyRefused> {
-    let id = <[u8; 16]>::try_from(assertion.user.as_slice()).ok().map(UserId);
+    let id = assertion.person();
     let Some(person) = id.map(|id| user::get(tx, &realm.key, id)).transpose()?.flatten() else {
         return refuse(PasskeyFault::Unknown.into());
     };

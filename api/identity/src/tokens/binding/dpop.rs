@@ -119,6 +119,7 @@ fn is_address(htu: &str, realm: &Realm, path: &str) -> bool {
     let is_at =
         |origin: &str| Url::parse(origin).is_ok_and(|own| own[..Position::BeforePath] == url[..Position::BeforePath]);
     let mut hosts = realm.hosts.iter().chain([&realm.certificate_host]);
-    url[Position::BeforePath..] == *path
+    let named = &url[Position::BeforePath..];
+    (named == path || crate::tokens::endpoints::below_issuer(&realm.issuer, named) == Some(path))
         && (is_at(&realm.issuer) || hosts.any(|host| is_at(&format!("https://{host}"))))
 }

@@ -158,7 +158,8 @@ pub(crate) fn note_unasked(tx: &mut Tx<'_>, realm: &RealmId, at: &Place<'_>, sco
     if covers(tx, realm, at, scopes)? { Ok(()) } else { note(tx, realm, at, scopes, 0, true) }
 }
 
-fn note(
+/// Writes an approval; `expires_ms` zero: it lasts until it is taken back.
+pub(crate) fn note(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     at: &Place<'_>,

@@ -97,6 +97,23 @@ pub fn read_keystore(text: &str) -> Result<Vec<GeneratedKey>, ImportFault> {
     Ok(all)
 }
 
+/// Reads a private key in DER, as Keycloak keeps them: PKCS 1 or PKCS 8.
+///
+/// # Errors
+/// See [`ImportFault`].
+pub fn read_private_key(kid: &str, der: &[u8]) -> Result<GeneratedKey, ImportFault> {
+    let kid = Kid::parse(kid).ok().filter(|_| kid.len() <= MAX_KID - KID_SPACE).ok_or(ImportFault::NoId)?;
+    let read = match RsaKeyPair::from_der(der).or_else(|_| RsaKeyPair::from_pkcs8(der)) {
+        Ok(pair) if pair.public_modulus_len() < KeySize::Rsa2048.len() => None,
+        Ok(pair) => of_rsa(&pair, kid.clone()).ok(),
+        Err(_) => {
+            let pair = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, der);
+            of_ec(&pair.map_err(|_| ImportFault::Kind(kid.clone()))?, kid.clone()).ok()
+        }
+    };
+    read.ok_or(ImportFault::Unusable(kid))
+}
+
 fn read(key: &PrivateKey) -> Result<GeneratedKey, ImportFault> {
     let kid = key.kid.as_deref().filter(|kid| kid.len() <= MAX_KID - KID_SPACE).and_then(|kid| Kid::parse(kid).ok());
     let kid = kid.ok_or(ImportFault::NoId)?;

@@ -29,7 +29,7 @@ pub use cache::{KeyCache, NoKey};
 pub use generate::{GeneratedKey, KeyError, generate};
 pub use id_token_signer::IdTokenSigner;
 pub(crate) use id_token_signer::secret_of_id_tokens;
-pub use import::{ImportFault, read_keystore};
+pub use import::{ImportFault, read_keystore, read_private_key};
 pub use jwks::jwks;
 pub use record::{ActiveKey, InvalidTransition, KeyState, RealmKeys, SigningAlg, SigningKey, SigningKeys};
 pub use rotation::{

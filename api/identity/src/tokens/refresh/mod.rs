@@ -28,6 +28,7 @@ pub(crate) use begin::begin;
 pub(crate) use held::{list, live, of_user, one};
 pub(crate) use look::first_again;
 pub(crate) use record::{PARTS, purge};
+pub(crate) use token::former;
 
 /// How long after its replacement a confidential client's token still answers with the same successor, in ms: as long
 /// as a client waits before it tries again at another replica.

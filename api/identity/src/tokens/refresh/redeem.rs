@@ -126,7 +126,7 @@ pub fn redeem(
         token::end_tokens(tx, &realm.key, found.id)?;
     }
     if keeps {
-        let answer = Ok(answer(found.token(&found.secret)));
+        let answer = Ok(answer(found.key.same_token(presented.token, found.id, &found.secret)));
         return Ok(if clears { TxDecision::Commit(answer) } else { TxDecision::NoWrite(answer) });
     }
     let next = rotate(tx, &found, client, presented.seed)?;

@@ -9,6 +9,8 @@
 //! - `tag`: 128 bits of an HMAC-SHA-256 under the realm's key over grant and secret. By it a token that was replaced
 //!   long ago is told from one that never was: whoever has seen a grant's id in an access token can't make up a
 //!   "replaced" token to end the family with.
+//!
+//! An imported token of INDIGO IAM is a JWT without a signature. Its grant and secret are keyed hashes of its whole text.
 
 use std::fmt;
 
@@ -29,6 +31,9 @@ const VERSION: &str = "wr1";
 const TAG_PURPOSE: &[u8] = b"woad refresh token v1";
 /// Separates this use of a secret from any other.
 const SUCCESSOR_PURPOSE: &[u8] = b"woad refresh successor v1";
+/// The same for the two halves of an imported token.
+const FORMER_GRANT: &[u8] = b"woad former refresh grant v1";
+const FORMER_SECRET: &[u8] = b"woad former refresh secret v1";
 /// Bytes of the secret.
 pub(super) const SECRET_LEN: usize = 32;
 /// Bytes of the tag: no one tries 2^128 of them.
@@ -54,10 +59,21 @@ impl fmt::Debug for RefreshToken {
     }
 }
 
-/// Whether a text looks like a refresh token of ours: neither is a JWT ever one, nor the reverse.
+/// Whether a text looks like a refresh token, ours or an imported one. No access token does: these are signed.
 #[must_use]
 pub fn is_refresh_token(text: &str) -> bool {
-    text.strip_prefix(VERSION).is_some_and(|rest| rest.starts_with('.'))
+    text.strip_prefix(VERSION).is_some_and(|rest| rest.starts_with('.')) || is_former(text)
+}
+
+/// Whether it is a JWT without a signature.
+fn is_former(text: &str) -> bool {
+    text.starts_with("eyJ") && text.ends_with('.')
+}
+
+/// The family of an imported token with this SHA-256, and the hash under which it keeps the token.
+pub(crate) fn former(read: &impl Read, realm: &RealmId, digest: &[u8; 32]) -> Result<(GrantId, Vec<u8>), Abort> {
+    let (id, secret) = TagKey::load(read, realm)?.former(digest);
+    Ok((id, secret.hash()))
 }
 
 /// A token's secret.
@@ -123,8 +139,32 @@ impl TagKey {
         RefreshToken(Zeroizing::new(format!("{VERSION}.{grant}.{tail}")))
     }
 
-    /// Takes a token apart that this realm made, at some time; `None` for any other text.
+    /// The same, but an imported token stays as its client has it.
+    pub(super) fn same_token(&self, presented: &str, grant: GrantId, secret: &Secret) -> RefreshToken {
+        if is_former(presented) {
+            RefreshToken(Zeroizing::new(presented.to_owned()))
+        } else {
+            self.token(grant, secret)
+        }
+    }
+
+    /// What is hashed here is longer than what a tag is made of, so that no tag is one of these hashes.
+    fn former(&self, digest: &[u8]) -> (GrantId, Secret) {
+        let derive = |purpose: &[u8], out: &mut [u8]| {
+            let hash = hmac::sign(&self.0, &[purpose, digest].concat());
+            out.iter_mut().zip(hash.as_ref()).for_each(|(to, from)| *to = *from);
+        };
+        let (mut grant, mut secret) = (GrantId([0; 16]), Zeroizing::new([0; SECRET_LEN]));
+        derive(FORMER_GRANT, &mut grant.0);
+        derive(FORMER_SECRET, secret.as_mut_slice());
+        (grant, Secret(secret))
+    }
+
+    /// Takes a token apart that this realm made at some time, or may have imported; `None` for any other text.
     pub(super) fn parse(&self, text: &str) -> Option<(GrantId, Secret)> {
+        if is_former(text) {
+            return Some(self.former(digest(&SHA256, text.as_bytes()).as_ref()));
+        }
         if text.len() != TEXT_LEN {
             return None;
         }

@@ -1,7 +1,7 @@
 //! Pairwise subjects (OpenID Connect Core §8.1): the clients of a sector know a person by an id that no other client knows.
 //!
 //! That id is the person's own, enciphered under a key of the realm and the sector. So nothing is stored for it, and a token that
-//! names its sector can be read back.
+//! names its sector can be read back. Only subjects that [another server gave out](crate::import::pairwise_subject) are looked up.
 
 use aws_lc_rs::cipher::{AES_256, DecryptingKey, DecryptionContext, EncryptingKey, UnboundCipherKey};
 use aws_lc_rs::error::Unspecified;
@@ -10,12 +10,34 @@ use raft_store_core::{Abort, Read};
 use serde_json::{Map, Value};
 
 use crate::ids::{RealmId, UserId};
+use crate::imported::Ledger;
 use crate::realm::secrets::client_secret_key;
 
 /// The claim of a token whose `sub` is pairwise.
 pub(super) const SECTOR: &str = "sector";
 /// Separates this use of the realm's key from any other.
 const PURPOSE: &str = "woad pairwise subject v1";
+
+/// The two directions in which imported subjects are looked up.
+pub(crate) const SUBJECT_OF: &str = "subject of";
+pub(crate) const PERSON_OF: &str = "person of";
+
+/// Under which name the records of imports have it.
+pub(crate) fn former_name(direction: &str, sector: &str, id: UserId) -> String {
+    format!("\0{direction} {sector} {id}")
+}
+
+fn former(
+    read: &impl Read,
+    (realm, sector): (&RealmId, &str),
+    direction: &str,
+    id: UserId,
+) -> Result<Option<UserId>, Abort> {
+    let Some(ledger) = (!sector.is_empty()).then(|| Ledger::of(read, realm)).transpose()?.flatten() else {
+        return Ok(None);
+    };
+    Ok(ledger.get(read, &former_name(direction, sector, id))?.map(|entry| UserId(entry.id)))
+}
 
 /// Runs an id through the cipher. It is one block, so that there is no mode to choose.
 fn through(
@@ -35,11 +57,17 @@ fn through(
 
 /// What the clients of a sector call a person; without a sector, their own id.
 pub(crate) fn subject(read: &impl Read, realm: &RealmId, sector: &str, user: UserId) -> Result<UserId, Abort> {
+    if let Some(subject) = former(read, (realm, sector), SUBJECT_OF, user)? {
+        return Ok(subject);
+    }
     through(read, (realm, sector), user, |key, block| EncryptingKey::ecb(key)?.encrypt(block).map(drop))
 }
 
 /// The person whom the clients of a sector call so.
 pub(crate) fn person(read: &impl Read, realm: &RealmId, sector: &str, subject: UserId) -> Result<UserId, Abort> {
+    if let Some(person) = former(read, (realm, sector), PERSON_OF, subject)? {
+        return Ok(person);
+    }
     through(read, (realm, sector), subject, |key, block| {
         DecryptingKey::ecb(key)?.decrypt(block, DecryptionContext::None).map(drop)
     })

@@ -31,9 +31,17 @@ impl std::fmt::Debug for Managed<'_> {
     }
 }
 
-/// Whether a token is the one that is kept as this hash.
+/// Whether a token is the one that is kept as this hash. One that was imported has any form.
 fn is_of(kept: &[u8], token: &str) -> bool {
-    TokenHash::of_presented(token).is_some_and(|hash| kept.ct_eq(hash.as_bytes()).into())
+    kept.ct_eq(TokenHash::of(token.as_bytes()).as_bytes()).into()
+}
+
+/// Whether this is a registration access token of the client. Those of INDIGO IAM are JWTs, as access tokens are.
+///
+/// # Errors
+/// When storage fails.
+pub fn is_token(read: &impl Read, realm: &RealmId, id: &ClientId, token: &str) -> Result<bool, Abort> {
+    Ok(client::get(read, realm, id)?.is_some_and(|client| proves(&client.row, token)))
 }
 
 fn proves(client: &Client, token: &str) -> bool {

@@ -28,7 +28,7 @@ mod tests;
 
 pub use assign::{OwnerError, add_owner, remove_owner, set_token};
 pub use life::{due, expire, note_use, use_is_due};
-pub use manage::{Managed, look, redeem, remove, replace};
+pub use manage::{Managed, is_token, look, redeem, remove, replace};
 pub use metadata::Metadata;
 pub use owner::{MAX_CLIENTS_OF_PERSON, MAX_OWNERS};
 pub use rate::REGISTRATIONS_PER_HOUR;

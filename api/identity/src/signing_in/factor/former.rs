@@ -1,0 +1,60 @@
+//! Second factors that somebody has at another server.
+
+use raft_store_core::{Abort, Read as _, Sealed, Stored, Tx};
+use zeroize::Zeroizing;
+
+use super::add::{MAX_LABEL, MAX_PASSKEYS};
+use super::cose::PublicKey;
+use super::record::{App, Factors, Passkey, SecondFactors, put};
+use super::relying_party::RelyingParty;
+use super::totp::{Seed, step_at};
+use crate::ids::UserId;
+use crate::realm::{Realm, Realms};
+use crate::text;
+
+/// Those that can be brought along.
+#[derive(Clone, Debug, Default)]
+pub struct FormerFactors {
+    /// Whether the person has any there, also one that is not among these.
+    pub required: bool,
+    /// The seed of their authenticator app: SHA-1, six digits, 30 seconds.
+    pub app: Option<Seed>,
+    /// Their passkeys.
+    pub passkeys: Vec<Passkey>,
+}
+
+impl Seed {
+    /// One that was made elsewhere.
+    #[must_use]
+    pub fn former(bytes: Vec<u8>) -> Self {
+        Self(Zeroizing::new(bytes))
+    }
+}
+
+impl FormerFactors {
+    /// Those that work here: passkeys only at the host name that they were made for.
+    pub(crate) fn usable(&self, realm: &Realm) -> Self {
+        let party = RelyingParty::of(realm);
+        let works = |one: &&Passkey| {
+            party.as_ref().is_some_and(|party| party.id == one.rp_id) && PublicKey::parse(&one.key).is_some()
+        };
+        let passkeys = self.passkeys.iter().filter(works).take(MAX_PASSKEYS).cloned().collect();
+        Self { required: self.required, app: self.app.clone().filter(|seed| !seed.0.is_empty()), passkeys }
+    }
+
+    pub(crate) const fn is_empty(&self) -> bool {
+        self.app.is_none() && self.passkeys.is_empty()
+    }
+
+    /// Gives them to somebody who has none.
+    pub(crate) fn write(self, tx: &mut Tx<'_>, realm: &Stored<Realms>, user: UserId) -> Result<(), Abort> {
+        let now = tx.now();
+        let sealed = self.app.map(|seed| tx.seal::<SecondFactors>(&(realm.key.clone(), user), &seed.0)).transpose()?;
+        // Codes of earlier steps may have been used at the other server.
+        let last_step = step_at(now).saturating_sub(1);
+        let app = sealed.map(|Sealed(seed)| App { seed, created_ms: now.0, used_ms: 0, last_step, failures: 0 });
+        let passkey = |one: Passkey| Passkey { label: text::one_line(&one.label, MAX_LABEL), created_ms: now.0, ..one };
+        let passkeys = self.passkeys.into_iter().map(passkey).collect();
+        put(tx, &realm.key, user, Factors { app, passkeys, recovery_codes: Vec::new() })
+    }
+}

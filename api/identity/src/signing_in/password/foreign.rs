@@ -1,0 +1,201 @@
+//! Hashes that other servers have made: bcrypt, PBKDF2, SHA-crypt, and the digests of LDAP directories. They are only ever compared
+//! with, and replaced at the first sign-in.
+
+use std::num::NonZeroU32;
+
+use aws_lc_rs::{digest, pbkdf2};
+use base64::Engine as _;
+use base64::alphabet::{BCRYPT, STANDARD};
+use base64::engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig};
+use md5::{Digest as _, Md5};
+use sha_crypt::{PasswordVerifier as _, ShaCrypt};
+use subtle::ConstantTimeEq as _;
+use zeroize::Zeroizing;
+
+const LENIENT: GeneralPurposeConfig = GeneralPurposeConfig::new()
+    .with_decode_padding_mode(DecodePaddingMode::Indifferent)
+    .with_decode_allow_trailing_bits(true);
+const BASE64: GeneralPurpose = GeneralPurpose::new(&STANDARD, LENIENT);
+const BCRYPT_BASE64: GeneralPurpose = GeneralPurpose::new(&BCRYPT, LENIENT);
+
+/// The dearest of each kind that is computed: about a second. Keycloak's dearest default is that of PBKDF2 with SHA-1.
+const MAX_BCRYPT_COST: u32 = 13;
+const MAX_ITERATIONS: u32 = 1_300_000;
+const MAX_SHA512_ITERATIONS: u32 = 600_000;
+const MAX_CRYPT_ROUNDS: u32 = 700_000;
+/// Bytes of a password that bcrypt looks at.
+const BCRYPT_BYTES: usize = 72;
+/// Bytes of PBKDF2's result that are compared at least, and at most: each block after the first costs as much again, and proves
+/// nothing more.
+const COMPARED: (usize, usize) = (16, 20);
+
+/// Such a hash, taken apart.
+pub(super) enum Foreign<'a> {
+    Bcrypt {
+        cost: u32,
+        salt: [u8; 16],
+        hash: Vec<u8>,
+    },
+    Pbkdf2 {
+        algorithm: pbkdf2::Algorithm,
+        iterations: NonZeroU32,
+        salt: Vec<u8>,
+        hash: Vec<u8>,
+    },
+    ShaCrypt(&'a str),
+    /// One digest of password and salt; `None`: MD5.
+    Digest {
+        algorithm: Option<&'static digest::Algorithm>,
+        salt: Vec<u8>,
+        hash: Vec<u8>,
+    },
+}
+
+/// The scheme that LDAP writes before a hash, as `{SSHA}`, in capitals; and the rest.
+pub(super) fn scheme(text: &str) -> (String, &str) {
+    let split = text.strip_prefix('{').and_then(|rest| rest.split_once('}'));
+    split.map_or((String::new(), text), |(scheme, rest)| (scheme.to_ascii_uppercase().replace('_', "-"), rest))
+}
+
+impl<'a> Foreign<'a> {
+    /// `None`: it is of another kind, broken, or too dear.
+    pub(super) fn parse(text: &'a str) -> Option<Self> {
+        let (scheme, rest) = scheme(text);
+        let parts: Vec<&str> = rest.split('$').collect();
+        match (scheme.as_str(), parts.as_slice()) {
+            ("" | "CRYPT" | "BCRYPT", ["", "2a" | "2b" | "2y", cost, both]) if both.len() == 53 => Some(Self::Bcrypt {
+                cost: cost.parse().ok().filter(|cost| (4..=MAX_BCRYPT_COST).contains(cost))?,
+                salt: BCRYPT_BASE64.decode(both.get(..22)?).ok()?.try_into().ok()?,
+                hash: BCRYPT_BASE64.decode(both.get(22..)?).ok().filter(|hash| hash.len() == 23)?,
+            }),
+            ("" | "CRYPT", ["", kind @ ("5" | "6"), middle @ .., hash]) => {
+                let rounds = match middle {
+                    [_salt] => 0,
+                    [rounds, _salt] => rounds.strip_prefix("rounds=")?.parse().ok()?,
+                    _ => return None,
+                };
+                (rounds <= MAX_CRYPT_ROUNDS && hash.len() == if *kind == "5" { 43 } else { 86 })
+                    .then_some(Self::ShaCrypt(rest))
+            }
+            ("", ["", name, iterations, salt, hash]) => {
+                Self::pbkdf2(&name.to_ascii_uppercase(), iterations.trim_start_matches("i="), salt, hash)
+            }
+            (name, [iterations, salt, hash]) => Self::pbkdf2(name, iterations, salt, hash),
+            (name, [both]) => Self::digest(name, both),
+            _ => None,
+        }
+    }
+
+    fn pbkdf2(name: &str, iterations: &str, salt: &str, hash: &str) -> Option<Self> {
+        let (algorithm, most) = match name {
+            "PBKDF2" | "PBKDF2-SHA1" => (pbkdf2::PBKDF2_HMAC_SHA1, MAX_ITERATIONS),
+            "PBKDF2-SHA256" => (pbkdf2::PBKDF2_HMAC_SHA256, MAX_ITERATIONS),
+            "PBKDF2-SHA512" => (pbkdf2::PBKDF2_HMAC_SHA512, MAX_SHA512_ITERATIONS),
+            _ => return None,
+        };
+        // OpenLDAP writes a dot for the plus sign.
+        let bytes = |text: &str| BASE64.decode(text.replace('.', "+")).ok();
+        let mut hash = bytes(hash).filter(|hash| hash.len() >= COMPARED.0)?;
+        hash.truncate(COMPARED.1);
+        let iterations = iterations.parse().ok().filter(|iterations: &NonZeroU32| iterations.get() <= most)?;
+        Some(Self::Pbkdf2 { algorithm, iterations, salt: bytes(salt)?, hash })
+    }
+
+    fn digest(name: &str, both: &str) -> Option<Self> {
+        let algorithm = match name {
+            "MD5" | "SMD5" => None,
+            "SHA" | "SSHA" => Some(&digest::SHA1_FOR_LEGACY_USE_ONLY),
+            "SHA256" | "SSHA256" => Some(&digest::SHA256),
+            "SHA384" | "SSHA384" => Some(&digest::SHA384),
+            "SHA512" | "SSHA512" => Some(&digest::SHA512),
+            _ => return None,
+        };
+        let both = BASE64.decode(both).ok()?;
+        let (hash, salt) = both.split_at_checked(algorithm.map_or(16, digest::Algorithm::output_len))?;
+        Some(Self::Digest { algorithm, salt: salt.to_vec(), hash: hash.to_vec() })
+    }
+
+    /// Whether it is made so fast that the time of an answer would tell that the account exists.
+    pub(super) const fn is_quick(&self) -> bool {
+        matches!(self, Self::Digest { .. } | Self::ShaCrypt(_))
+    }
+
+    /// Whether it is that of a password as it was typed.
+    pub(super) fn is_of(&self, password: &[u8]) -> bool {
+        match self {
+            Self::Bcrypt { cost, salt, hash } => {
+                let ended = Zeroizing::new(password.iter().copied().chain([0]).take(BCRYPT_BYTES).collect::<Vec<u8>>());
+                let [made @ .., _] = bcrypt::bcrypt(*cost, *salt, &ended);
+                made.ct_eq(hash).into()
+            }
+            Self::Pbkdf2 { algorithm, iterations, salt, hash } => {
+                pbkdf2::verify(*algorithm, *iterations, salt, password, hash).is_ok()
+            }
+            Self::ShaCrypt(text) => ShaCrypt::default().verify_password(password, *text).is_ok(),
+            Self::Digest { algorithm, salt, hash } => {
+                let salted = Zeroizing::new([password, salt].concat());
+                match algorithm {
+                    Some(algorithm) => digest::digest(algorithm, &salted).as_ref().ct_eq(hash).into(),
+                    None => Md5::digest(salted.as_slice()).as_slice().ct_eq(hash).into(),
+                }
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::prelude::*;
+
+    use crate::password::{PasswordHash, Verified, verify};
+
+    /// Of `pässword`, made by libxcrypt and Python's hashlib.
+    const MADE_ELSEWHERE: &[&str] = &[
+        "$2a$04$abcdefghijklmnopqrstuum174eFeoTj0DHmtuueFaS3Wde4P7wHG",
+        "{CRYPT}$5$saltsalt$rQBvFGQx3u6doxkk7cvWbhhnhS2qa1.FI.tt6NGFH66",
+        "{crypt}$6$rounds=1000$saltsalt$GRg0cJEHso4LJZYmvs6cl1YziCrkl3pvdLeF58R.fERGV/fOgD8w6F4Ljko0wttVnHPN.v.Sy4JUmYierjxw6/",
+        "$pbkdf2-sha1$i=10$c2FsdHNhbHQ=$q8v0i2nYII+IJF3AQgWeJ/lo5PVvSRKgJkShISqH2/en5nWNakTIzFKvws4KkeF6bH3UjD/CMwFaL6T8cWGUmA==",
+        "$pbkdf2-sha512$i=10$c2FsdHNhbHQ=$jWh0w7qWCuHLxNPNwGVOVS2Y7BYM5apx1+vFbXFk3Ro=",
+        "{PBKDF2-SHA256}10$c2FsdHNhbHQ$Ft540rdVQ6zSrIEudtf/3gls76r4tR5dG.Cwu3Xmqxo",
+        "{SSHA}0IWXldXFVZ7t3Labg0KrWqyxprtzYWx0c2FsdA==",
+        "{SHA}I7dElEdfX4dJgLdnbVEeI9iG2mQ=",
+        "{SSHA256}/AJOdwZqq+lNlMip8fPwf7IsnZG4+46O05qOwdf0kqlzYWx0c2FsdA==",
+        "{SMD5}bJXRwcM9V0QWiAEmQ0ADtXNhbHRzYWx0",
+    ];
+
+    #[test]
+    fn hashes_of_other_servers_take_their_password_and_are_renewed() {
+        for text in MADE_ELSEWHERE {
+            let hash = PasswordHash::parse(text).unwrap();
+            assert_eq!(verify(&hash, "pässword"), Verified { ok: true, needs_rehash: true }, "{text}");
+            assert!(!verify(&hash, "password").ok, "{text}");
+        }
+    }
+
+    #[test]
+    fn keycloaks_dearest_default_is_taken_and_nothing_dearer() {
+        let of = |kind: &str, iterations: u32| format!("${kind}$i={iterations}$c2FsdA${}", "A".repeat(86));
+        assert!(PasswordHash::parse(&of("pbkdf2-sha1", 1_300_000)).is_ok());
+        for bad in [
+            of("pbkdf2-sha1", 1_300_001),
+            of("pbkdf2-sha512", 600_001),
+            of("pbkdf2-sha256", 0),
+            format!("$2a$14${}", ".".repeat(53)),
+            format!("$6$rounds=700001$salt${}", ".".repeat(86)),
+            "$pbkdf2-sha256$i=1$c2FsdA$".to_owned(),
+            "{SSHA}".to_owned(),
+            "{CRYPT}*".to_owned(),
+            "{SASL}mira@EXAMPLE.ORG".to_owned(),
+            "password".to_owned(),
+        ] {
+            assert!(PasswordHash::parse(&bad).is_err(), "{bad}");
+        }
+    }
+
+    proptest! {
+        #[test]
+        fn no_text_panics(text in "(\\{SSHA\\}|\\{CRYPT\\}|\\$2a\\$04\\$|\\$6\\$)[ä$./A-Z]{0,90}") {
+            let _ = super::Foreign::parse(&text).map(|hash| hash.is_of(b""));
+        }
+    }
+}
