@@ -74,7 +74,7 @@ fn which(client: Option<&str>, scope: Option<&str>) -> Result<Which, Problem> {
     }
 }
 
-fn fields(policy: &ExchangePolicy) -> Result<ExchangePolicyFields, Problem> {
+pub(crate) fn fields(policy: &ExchangePolicy) -> Result<ExchangePolicyFields, Problem> {
     let rule = |name: &str| Rule::by_name(name).ok_or_else(|| wrong("rule must be PERMIT or DENY"));
     let scope = |given: &ScopeRuleWire| {
         let matching = Matching::by_name(&given.matching);

@@ -31,7 +31,7 @@ fn named(text: &str) -> Result<ManagerId, Problem> {
     ManagerId::parse(&text.to_ascii_lowercase()).map_err(|_| no_manager())
 }
 
-fn change(preset: Option<&str>, settings: &Settings, if_revision: Option<Revision>) -> Change {
+pub(crate) fn change(preset: Option<&str>, settings: &Settings, if_revision: Option<Revision>) -> Change {
     let values = settings.iter().map(|(name, value)| (name.clone(), value.as_ref().map(|value| value.0.clone())));
     Change { preset: preset.map(str::to_owned), values: values.collect(), if_revision }
 }

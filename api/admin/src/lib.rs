@@ -28,6 +28,7 @@ mod groups_test;
 #[cfg(test)]
 mod identities_test;
 mod identity_managers;
+mod import;
 mod invitations;
 #[cfg(test)]
 mod invitations_test;
@@ -202,6 +203,7 @@ fn with_people(operations: Operations) -> Operations {
         .with(user::CREATE_ADMINISTRATOR, users::create::create_administrator)
         .with(user::CREATE, users::create::create)
         .with(user::CREATE_BATCH, users::batch::create)
+        .with(woad_wire::import::IMPORT, import::records)
         .with(user::LIST, users::list)
         .with(user::SHOW, users::show)
         .with(user::UPDATE, users::update)

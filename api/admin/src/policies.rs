@@ -63,7 +63,7 @@ fn policy_id(call: &ClusterCall) -> Result<PolicyId, Problem> {
 }
 
 /// Parses a policy's rule and matching, and finds the user or group that it names.
-fn fields(policy: &Policy, seen: Seen<'_, impl Read>) -> Result<PolicyFields, Stop<Problem>> {
+pub(crate) fn fields(policy: &Policy, seen: Seen<'_, impl Read>) -> Result<PolicyFields, Stop<Problem>> {
     let bad = |detail: &str| bad(detail).of_kind("invalid-policy");
     let selector = match (&policy.user, &policy.group) {
         (None, None) => Selector::Everybody,

@@ -73,7 +73,7 @@ pub(crate) fn no_rules() -> Problem {
     Problem::new(StatusCode::NOT_FOUND, "This realm has no rules of use").of_kind("no-rules")
 }
 
-fn patch(body: &SetRules) -> Result<RulesPatch, Problem> {
+pub(crate) fn patch(body: &SetRules) -> Result<RulesPatch, Problem> {
     let renewal = match (body.keep_signatures.unwrap_or_default(), body.sign_by_ms) {
         (true, Some(_)) => return Err(bad("Only one of keep_signatures and sign_by_ms")),
         (true, None) => Renewal::Stay,

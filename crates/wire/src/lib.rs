@@ -14,6 +14,7 @@ mod fields;
 pub mod group;
 pub mod group_request;
 pub mod idm;
+pub mod import;
 pub mod invitation;
 pub mod letter;
 pub mod lifecycle;

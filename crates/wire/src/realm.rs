@@ -19,7 +19,7 @@ pub type Settings = Map<String, Value>;
 pub struct CreateRealm<S = Settings> {
     /// Lower-case letters, digits and inner hyphens.
     pub id: String,
-    /// `https`, without a path; published as it stands here.
+    /// `https`, perhaps with a path; published as it stands here.
     pub issuer: String,
     /// The names under which it answers; none: the issuer's.
     #[serde(default)]

@@ -37,7 +37,7 @@ fn invalid(detail: &str) -> Problem {
 }
 
 /// The user's names and e-mail addresses, with which the password policy compares the password.
-fn person(fields: &UserPatch) -> User {
+pub(crate) fn person(fields: &UserPatch) -> User {
     User {
         user_name: fields.user_name.clone().unwrap_or_default(),
         name: fields.name.clone(),

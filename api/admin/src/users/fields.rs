@@ -11,7 +11,7 @@ use woad_wire::user::{Certificate, LinkedAccount, Provider, UserFields};
 use super::parts::{Part, part, parts};
 
 /// The domain's patch, which changes only the fields that the body has.
-pub(super) fn patch(fields: &UserFields) -> UserPatch {
+pub(crate) fn patch(fields: &UserFields) -> UserPatch {
     let fields = fields.clone();
     UserPatch {
         user_name: fields.user_name,

@@ -21,7 +21,7 @@ use crate::call::{Call, ClusterCall};
 /// What OpenSSH writes before a fingerprint.
 const SHA256: &str = "SHA256:";
 
-fn certificate(body: &Certificate) -> Result<NewCertificate, Problem> {
+pub(crate) fn certificate(body: &Certificate) -> Result<NewCertificate, Problem> {
     let named = || CertificateIdentity::from_names(&body.subject, &body.issuer);
     let identity = if body.pem.is_empty() {
         named()
@@ -39,12 +39,12 @@ fn certificate(body: &Certificate) -> Result<NewCertificate, Problem> {
     Ok(NewCertificate { identity, label: body.label.clone(), primary: body.primary })
 }
 
-fn ssh_key(body: &SshKey) -> Result<NewSshKey, Problem> {
+pub(crate) fn ssh_key(body: &SshKey) -> Result<NewSshKey, Problem> {
     let key = PublicKey::parse(&body.value).map_err(|fault| DomainError::from(LinkError::from(fault)))?;
     Ok(NewSshKey { key, label: body.label.clone(), primary: body.primary })
 }
 
-fn account(body: &LinkedAccount) -> LinkedIdentity {
+pub(crate) fn account(body: &LinkedAccount) -> LinkedIdentity {
     let kind = match body.kind {
         Provider::Oidc => LinkedIdentity::OIDC,
         Provider::Saml => LinkedIdentity::SAML,

@@ -4,7 +4,7 @@ pub(crate) mod batch;
 pub(crate) mod create;
 pub(crate) mod erasure;
 pub(crate) mod factors;
-mod fields;
+pub(crate) mod fields;
 pub(crate) mod held_end_dates;
 #[cfg(test)]
 mod held_end_dates_test;
@@ -242,7 +242,7 @@ pub(crate) async fn remove_label(call: Call) -> Result<Json<UserView>, Problem> 
 }
 
 /// The realm that the path names, for operations that need it before their transaction.
-async fn realm_of(call: &ClusterCall) -> Result<(RealmId, Stored<Realms>), Problem> {
+pub(crate) async fn realm_of(call: &ClusterCall) -> Result<(RealmId, Stored<Realms>), Problem> {
     let realm = call.read(|view| call.realm(view)).await?;
     Ok((realm.key.clone(), realm))
 }

@@ -20,7 +20,7 @@ use crate::answer::Created;
 use crate::call::{Call, ClusterCall};
 
 /// Hashes a password on the password pool. The caller has checked it against the realm's policy.
-pub(super) async fn hash(call: &ClusterCall, Secret(password): &Secret) -> Result<PasswordHash, Problem> {
+pub(crate) async fn hash(call: &ClusterCall, Secret(password): &Secret) -> Result<PasswordHash, Problem> {
     let hashed = call.running.services.passwords.hash(password.clone(), call.random()?).await;
     let hashed = hashed.map_err(|error| Problem::from(Unavailable::from(error)))?;
     Ok(hashed.map_err(DomainError::from)?)
@@ -61,7 +61,7 @@ impl LinkView {
         caller: &Caller,
     ) -> Result<Self, Stop<Problem>> {
         let made = link::create(tx, &realm.key, id, kind, (token.hash(), lifetime), caller).step()?;
-        let base = realm.row.issuer.trim_end_matches('/');
+        let base = woad_identity::discovery::endpoint(&realm.row.issuer, "");
         Ok(Self { url: format!("{base}/link/{}", token.reveal()), expires_ms: made.expires.0 })
     }
 }

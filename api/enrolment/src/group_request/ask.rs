@@ -7,7 +7,7 @@ use woad_identity::domain;
 use woad_identity::group_request::{self, GroupRequest, GroupRequestState, GroupRequests};
 use woad_identity::realm::Realms;
 use woad_identity::text::{TextFault, lines};
-use woad_identity::{Class, Decided, GroupId, Refusal, RequestId};
+use woad_identity::{Class, Decided, GroupId, Refusal, RequestId, UserId};
 
 use super::way::{Way, way};
 use super::{is_open, refuse, written};
@@ -71,6 +71,33 @@ pub fn ask(
     // Operators and programs put people into groups themselves.
     let person = caller.person().ok_or_else(|| Abort::denied(Denied::Needs("a person's token")))?;
     let allowed = access::may(tx, &realm.key, caller, Right::ActFor(person))?;
+    store(tx, realm, (person, group), notes, id, &allowed)
+}
+
+/// The same for a request that waits at another server.
+///
+/// # Errors
+/// Inner: see [`AskError`]; nothing is written then.
+pub fn take_over(
+    tx: &mut Tx<'_>,
+    realm: &Stored<Realms>,
+    who_and_where: (UserId, GroupId),
+    notes: &str,
+    id: RequestId,
+    caller: &Caller,
+) -> Decided<Stored<GroupRequests>, AskError> {
+    let allowed = access::may(tx, &realm.key, caller, Right::Operate)?;
+    store(tx, realm, who_and_where, if notes.trim().is_empty() { "-" } else { notes }, id, &allowed)
+}
+
+fn store(
+    tx: &mut Tx<'_>,
+    realm: &Stored<Realms>,
+    (person, group): (UserId, GroupId),
+    notes: &str,
+    id: RequestId,
+    allowed: &access::Allowed<'_>,
+) -> Decided<Stored<GroupRequests>, AskError> {
     if !is_open(tx) {
         return refuse(AskError::TooEarly);
     }
@@ -106,6 +133,6 @@ pub fn ask(
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<GroupRequests>(at.clone(), row)?;
     let changes = json!({ "user": person.to_string(), "request": id.to_string() });
-    domain::record(tx, &allowed, "group_request.create", &group.to_string(), changes)?;
+    domain::record(tx, allowed, "group_request.create", &group.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(written(tx.get::<GroupRequests>(&at)?)?)))
 }

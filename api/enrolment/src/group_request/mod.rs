@@ -17,7 +17,7 @@ pub(crate) mod testing;
 #[cfg(test)]
 mod tests;
 
-pub use ask::{AskError, MAX_NOTES, MAX_PENDING, ask};
+pub use ask::{AskError, MAX_NOTES, MAX_PENDING, ask, take_over};
 pub use decide::{DecideError, Decision, decide};
 pub use deciders::deciders;
 pub(crate) use deciders::in_charge;

@@ -86,7 +86,7 @@ pub fn send(
 /// The whole address of a page, for links: `address(&realm.row, "/account")`.
 #[must_use]
 pub fn address(realm: &Realm, path: &str) -> String {
-    format!("{}{path}", realm.issuer.trim_end_matches('/'))
+    woad_identity::discovery::endpoint(&realm.issuer, path)
 }
 
 /// What a realm is called.

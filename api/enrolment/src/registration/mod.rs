@@ -22,6 +22,7 @@ mod one;
 mod rights;
 mod send_again;
 mod similar;
+mod take_over;
 
 #[cfg(test)]
 mod merge_test;
@@ -43,6 +44,7 @@ pub use one::one;
 pub(crate) use rights::{give_roles, may_let_in};
 pub use send_again::{SendAgainError, send_again};
 pub use similar::{Likeness, similar};
+pub use take_over::take_over;
 
 use std::time::Duration;
 
