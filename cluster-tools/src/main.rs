@@ -7,6 +7,7 @@ mod commands;
 mod confirm;
 mod demo;
 mod failure;
+mod migrate;
 mod output;
 mod password;
 mod private_file;
@@ -14,6 +15,7 @@ mod strict;
 mod table;
 mod transfer;
 mod units;
+mod web;
 
 use std::ffi::OsString;
 use std::process::ExitCode;

@@ -158,8 +158,10 @@ pub(crate) enum Command {
     /// Why a token would have the scopes it would have, and a certificate the groups.
     #[command(subcommand)]
     Explain(explain::Command),
-    /// Make people and groups from a file of JSON lines. Run again, it goes on where it broke off.
-    Import(import::ImportArgs),
+    /// Make people and groups from a file, or take over another server. Run again, it goes on where it broke off.
+    Import(Box<import::ImportArgs>),
+    /// Send the same reads to the old server and to this one, and list the differences.
+    Rehearse(Box<crate::commands::rehearse::RehearseArgs>),
     /// Write the people and groups of a realm to a file of JSON lines. Never passwords.
     Export(export::ExportArgs),
     /// Audit chains: what happened, and proof that it was not rewritten.

@@ -158,7 +158,7 @@ fn noun_first(root: &Command, mut words: Vec<OsString>) -> Vec<OsString> {
 fn find(root: &Command, words: Vec<OsString>) -> (Vec<OsString>, Option<Place>) {
     let (mut at, mut skip) = (root, false);
     let (mut start, mut moved): (Vec<OsString>, Vec<OsString>) = (Vec::new(), Vec::new());
-    let mut words = words.into_iter();
+    let (mut words, mut own) = (words.into_iter(), None);
     start.extend(words.next());
     while let Some(word) = words.next() {
         if std::mem::take(&mut skip) {
@@ -170,6 +170,14 @@ fn find(root: &Command, words: Vec<OsString>) -> (Vec<OsString>, Option<Place>) 
             let value = if text == "--realm" { words.next() } else { None };
             moved.extend([word].into_iter().chain(value));
             continue;
+        }
+        // An option of a command that has others below it, too: its value is none of them.
+        let option = text.strip_prefix("--").and_then(|option| option.split('=').next());
+        if at.is_subcommand_negates_reqs_set()
+            && at.get_arguments().any(|arg| !arg.is_global_set() && option.is_some() && arg.get_long() == option)
+        {
+            own = Some(word);
+            break;
         }
         start.push(word);
         if text.starts_with('-') {
@@ -184,6 +192,7 @@ fn find(root: &Command, words: Vec<OsString>) -> (Vec<OsString>, Option<Place>) 
     }
     let behind = start.len();
     start.extend(moved);
+    start.extend(own);
     start.extend(words);
     let realm = at.get_arguments().find(|arg| arg.get_id() == REALM && arg.is_required_set());
     let others = at.get_positionals().filter(|arg| arg.get_id() != REALM && arg.is_required_set());

@@ -128,9 +128,9 @@ fn in_any_case(arg: Arg) -> Arg {
 /// Completes a command and those below it. `path` is what is written to get there; `stale` is the option of those that only
 /// look.
 fn complete(command: Command, path: &str, stale: Option<&Arg>) -> Command {
-    let command = command.mut_args(in_any_case);
+    let mut command = command.mut_args(in_any_case);
     if command.has_subcommands() {
-        return command.mut_subcommands(|below| {
+        command = command.mut_subcommands(|below| {
             let below = match VERBS.iter().find(|(name, _)| *name == below.get_name()) {
                 Some((_, names)) => below.visible_aliases(*names),
                 None => below,
@@ -142,11 +142,19 @@ fn complete(command: Command, path: &str, stale: Option<&Arg>) -> Command {
             complete(below, &path, stale)
         });
     }
+    if !acts(&command) {
+        return command;
+    }
     let command = stale.into_iter().fold(command, |command, stale| command.arg(stale.clone().hide(false)));
     let examples: String =
         EXAMPLES.iter().filter(|line| is_of(line, path)).map(|line| ["\n  ", line].concat()).collect();
     let before = command.get_after_help().map(|text| format!("{text}\n\n")).unwrap_or_default();
     with_realm(command.after_help(format!("{before}Example:{examples}")), path)
+}
+
+/// Whether a command does something itself. `import` does, and has commands below it as well.
+fn acts(command: &Command) -> bool {
+    !command.has_subcommands() || command.is_subcommand_negates_reqs_set()
 }
 
 /// Whether an example is one of this command.
@@ -198,9 +206,8 @@ mod tests {
     fn leaves(command: &Command, path: &str, out: &mut Vec<(String, Command)>) {
         for below in command.get_subcommands().filter(|below| below.get_name() != "help") {
             let path = format!("{path} {}", below.get_name());
-            if below.has_subcommands() {
-                leaves(below, &path, out);
-            } else {
+            leaves(below, &path, out);
+            if acts(below) {
                 out.push((path.trim().to_owned(), below.clone()));
             }
         }

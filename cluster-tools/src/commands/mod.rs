@@ -31,6 +31,7 @@ mod outbox;
 pub(crate) mod policy;
 pub(crate) mod realm;
 pub(crate) mod registration;
+pub(crate) mod rehearse;
 pub(crate) mod restore;
 pub(crate) mod role;
 pub(crate) mod rules;
@@ -151,7 +152,8 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
         Command::Exchange(command) => exchange::run(&operator, command).await,
         Command::Voms(command) => voms::run(&operator, command).await,
         Command::Explain(command) => explain::run(&operator, command).await,
-        Command::Import(args) => import::run(&operator, args).await,
+        Command::Import(args) => import::run(&operator, *args).await,
+        Command::Rehearse(args) => rehearse::run(&operator, &args).await,
         Command::Export(args) => export::run(&operator, args).await,
         Command::Audit(command) => audit::run(&operator, command).await,
         Command::Key(command) => key::run(&operator, command).await,

@@ -42,7 +42,7 @@ pub(crate) struct RealmArgs {
 pub(crate) struct CreateArgs {
     /// The realm's id: lower-case letters, digits, inner hyphens.
     id: String,
-    /// The issuer, published byte for byte: https, without a path.
+    /// The issuer, published byte for byte: https, perhaps with a path such as /realms/x.
     #[arg(long, value_name = "URL")]
     issuer: String,
     /// A host name under which the realm answers; may repeat. Default: the issuer's.

@@ -82,7 +82,7 @@ pub(crate) fn read(mut from: impl Read) -> io::Result<(Vec<Line>, Vec<BadLine>)>
     let mut bytes = Zeroizing::new(Vec::new());
     from.read_to_end(&mut bytes)?;
     if bytes.starts_with(b"PK\x03\x04") {
-        return Err(invalid("is a workbook; save its sheet of people as CSV (UTF-8)"));
+        return Err(invalid("is a workbook; woadctl import file reads it, or save its sheet of people as CSV (UTF-8)"));
     }
     let mut text = Zeroizing::new(String::from_utf8_lossy(&bytes).into_owned());
     if !text.contains('\n') {
@@ -94,6 +94,8 @@ pub(crate) fn read(mut from: impl Read) -> io::Result<(Vec<Line>, Vec<BadLine>)>
     for (number, cells) in rows {
         let people = match cells {
             Ok(cells) if cells.iter().all(String::is_empty) => continue,
+            // The end of text that was copied from a page.
+            Ok(cells) if cells == ["```"] => continue,
             Ok(cells) => person(number, &columns, &cells),
             Err(why) => Err(why),
         };

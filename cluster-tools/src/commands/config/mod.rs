@@ -5,6 +5,7 @@ mod given;
 mod issuer;
 mod node;
 mod notes;
+mod providers;
 mod realm;
 mod reference;
 mod registration;

@@ -19,19 +19,19 @@ const MAX_GRACE_DAYS: u32 = 366;
 const MAX_REMOVAL_DAYS: u32 = 36_525;
 
 /// A command line as it is typed.
-fn command(words: &[String]) -> Step {
+pub(super) fn command(words: &[String]) -> Step {
     let words = ["woadctl"].into_iter().chain(words.iter().map(String::as_str));
     // Control characters are left out before: nothing else can't be written.
     Step::Command(shlex::try_join(words).unwrap_or_default())
 }
 
-fn words(line: &[&str]) -> Vec<String> {
+pub(super) fn words(line: &[&str]) -> Vec<String> {
     let plain = |word: &&str| word.chars().filter(|letter| !letter.is_control()).collect();
     line.iter().map(plain).collect()
 }
 
 /// An id that a name gives: `PanDA DOMA` is `panda-doma`.
-fn id(name: &str) -> String {
+pub(super) fn id(name: &str) -> String {
     let lower = name.to_ascii_lowercase();
     let parts = lower.split(|letter: char| !letter.is_ascii_alphanumeric()).filter(|part| !part.is_empty());
     let id: String = parts.collect::<Vec<_>>().join("-").chars().take(MAX_ID).collect();
@@ -111,6 +111,21 @@ fn ends(given: &AllGiven, notes: &mut Notes) -> Vec<String> {
     chosen.flat_map(|(option, days)| [option.to_owned(), days.to_string()]).collect()
 }
 
+/// Who signs in with a password, and who needs a second factor.
+fn sign_in(given: &AllGiven, notes: &mut Notes) -> Vec<String> {
+    let value = |name| given.get(name).map(|(_, value)| value.to_lowercase().replace('_', "-")).unwrap_or_default();
+    let who = value("IAM_LOCAL_AUTHN_ENABLED_FOR");
+    if who == "none" {
+        notes.see_to("nobody signs in with a password at INDIGO IAM; here administrators still can".to_owned());
+    }
+    let chosen = [
+        ("--passwords-for-administrators-only", "true", ["vo-admins", "none"].contains(&who.as_str())),
+        ("--hide-password-form", "true", value("IAM_LOCAL_AUTHN_LOGIN_PAGE_VISIBILITY").starts_with("hidden")),
+        ("--second-factor-for", "everybody", is_yes(&value("IAM_MULTI_FACTOR_MANDATORY"))),
+    ];
+    chosen.into_iter().filter(|(.., is_set)| *is_set).flat_map(|(option, value, _)| words(&[option, value])).collect()
+}
+
 /// What the realm's settings say.
 fn options(given: &AllGiven, notes: &mut Notes) -> Vec<String> {
     let mut words = Vec::new();
@@ -151,6 +166,7 @@ fn options(given: &AllGiven, notes: &mut Notes) -> Vec<String> {
         words.extend(self::words(&["--mail-language", "en"]));
     }
     words.extend(registration::options(given, notes));
+    words.extend(sign_in(given, notes));
     words.extend(ends(given, notes));
     words
 }
@@ -253,8 +269,9 @@ pub(super) fn steps(given: &AllGiven, issuer: &Issuer, realm: Option<String>, no
     ];
     steps.extend(keys(given, &realm, notes));
     steps.extend(vo(given, &realm, issuer, notes));
+    steps.extend(super::providers::steps(given, &realm, notes));
     let exchanges = "INDIGO IAM lets every client with the grant type exchange tokens, unless its database says otherwise. Here \
-                     nobody may until a policy permits it; this one permits as much:";
+                     nobody may until a policy permits it. woadctl import indigo brings its policies; without that, this one permits as much:";
     steps.extend([exchanges.to_owned(), format!("  woadctl exchange permit {realm}")].map(Step::Comment));
     steps
 }

@@ -16,8 +16,8 @@ pub(super) fn options(given: &AllGiven, notes: &mut Notes) -> Vec<String> {
     if given.iter().any(|one| one.name == "profile=registration") {
         match given.get("IAM_REGISTRATION_REQUIRE_EXTERNAL_AUTHENTICATION").filter(|(_, value)| is_yes(value)) {
             Some((at, _)) => notes.see_to(format!(
-                "people register only after they have signed in elsewhere ({}, {}), which comes later here: registration is off, \
-                 and administrators invite people (woadctl invite)",
+                "people register only after they have signed in elsewhere ({}, {}), which can't be required here: registration is \
+                 off. Invite people (woadctl invite), or let anybody apply (--registration approval)",
                 at.name, at.place
             )),
             None => words.extend(["--registration", "approval"].map(str::to_owned)),

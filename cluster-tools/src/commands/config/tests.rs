@@ -169,11 +169,22 @@ fn yaml_files_say_more_and_may_name_variables() {
     let (_, script) = made(&[("iam.env", env), ("application-oidc.yml", yaml)]).unwrap();
     let expected = "woadctl realm create example --issuer https://iam.example.org/ --display-name Example";
     assert!(commands(&script)[0].starts_with(expected), "{script}");
-    assert!(script.contains("other OpenID Connect providers (oidc.providers)\n"), "{script}");
+    assert!(script.contains("provider 1 of oidc.providers lacks its name, issuer or client id"), "{script}");
     assert!(
         script.contains("where other settings name it (IAM_CILOGON_SECRET)\n") && !script.contains("s3cret"),
         "{script}"
     );
+}
+
+#[test]
+fn providers_become_identity_managers_at_indigos_address() {
+    let yaml = "oidc:\n  providers:\n  - name: cilogon\n    issuer: https://cilogon.org\n    client:\n      clientId: ours\n      \
+                clientSecret: s3cret\n      scope: openid,email\n";
+    let env = format!("{MINIMAL}IAM_OIDC_JIT_ACCOUNT_PROVISIONING_ENABLED=true\n");
+    let (_, script) = made(&[("iam.env", &env), ("application-oidc.yml", yaml)]).unwrap();
+    let expected = " cilogon --preset oidc --untested --client-secret-file cilogon.secret --issuer https://cilogon.org --client-id ours \
+                    --scopes 'openid email' --callback indigo-without-iss --newcomers create --vouches-for 0";
+    assert!(commands(&script).iter().any(|line| line.ends_with(expected)) && !script.contains("s3cret"), "{script}");
 }
 
 #[test]

@@ -7,7 +7,7 @@ use clap::Args;
 use parking_lot::Mutex;
 use serde_json::Value;
 
-use super::{Operator, input};
+use crate::commands::{Operator, input};
 use crate::failure::Failure;
 use crate::output::note;
 use crate::table::{cell, columns, list};
@@ -21,7 +21,7 @@ const MAX_FIRST: u64 = 64 * 1024;
 const SHOWN: usize = 20;
 
 #[derive(Args)]
-pub(crate) struct ImportArgs {
+pub(super) struct LinesArgs {
     /// The realm's id.
     #[arg(long)]
     realm: String,
@@ -34,7 +34,7 @@ pub(crate) struct ImportArgs {
     parallel: usize,
 }
 
-fn at_once(text: &str) -> Result<usize, String> {
+pub(super) fn at_once(text: &str) -> Result<usize, String> {
     let number = text.parse::<i64>().ok().filter(|number| (1..=MOST_AT_ONCE).contains(number));
     number.and_then(|number| usize::try_from(number).ok()).ok_or_else(|| format!("between 1 and {MOST_AT_ONCE}"))
 }
@@ -61,7 +61,7 @@ fn table(answer: &Value) -> String {
     out
 }
 
-pub(super) async fn run(operator: &Operator, args: ImportArgs) -> Result<(), Failure> {
+pub(super) async fn run(operator: &Operator, args: LinesArgs) -> Result<(), Failure> {
     let mut file = BufReader::new(input::open(&args.file)?);
     let failed = |source| Failure::File { path: args.file.clone(), source };
     let (mut start, mut is_sheet) = (Vec::new(), None);

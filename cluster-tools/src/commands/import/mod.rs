@@ -1,0 +1,121 @@
+//! `woadctl import`: people and groups from a file, or all that another server holds.
+
+mod lines;
+
+use std::collections::BTreeMap;
+
+use clap::{Args, Subcommand};
+use serde_json::Value;
+use woad_wire::{realm, user};
+
+use super::Operator;
+use crate::admin::{Call, Pages};
+use crate::failure::Failure;
+use crate::migrate::{Report, Sender, file, indigo, keycloak, scim, voms};
+use crate::output::note;
+use crate::table::{cell, is, list};
+use crate::transfer::{AT_ONCE, Progress};
+
+#[derive(Args)]
+#[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
+pub(crate) struct ImportArgs {
+    #[command(subcommand)]
+    source: Option<Source>,
+    #[command(flatten)]
+    lines: Option<lines::LinesArgs>,
+}
+
+#[derive(Subcommand)]
+enum Source {
+    /// Take over the database of INDIGO IAM, with ids, secrets, keys and refresh tokens.
+    Indigo(With<indigo::IndigoArgs>),
+    /// Take over the database of VOMS Admin.
+    Voms(With<voms::VomsArgs>),
+    /// Take over a realm that Keycloak has exported.
+    Keycloak(With<keycloak::KeycloakArgs>),
+    /// Take over people and groups from CSV, a workbook, LDIF or JSON lines.
+    File(With<file::FileArgs>),
+    /// Take over people and groups from a running SCIM server.
+    Scim(With<scim::ScimArgs>),
+}
+
+#[derive(Args)]
+#[group(skip)]
+struct With<A: Args> {
+    #[command(flatten)]
+    source: A,
+    #[command(flatten)]
+    how: How,
+}
+
+#[derive(Args)]
+struct How {
+    /// The realm's id.
+    #[arg(long)]
+    realm: String,
+    /// Write nothing, and report what would happen.
+    #[arg(long)]
+    dry_run: bool,
+    /// Requests under way at once.
+    #[arg(long, value_name = "NUMBER", default_value_t = AT_ONCE, value_parser = lines::at_once)]
+    parallel: usize,
+}
+
+/// The ids of the realm's people by the labels with their numbers at VOMS Admin, which INDIGO IAM's importer has left, too.
+async fn labelled(operator: &Operator, realm: &str) -> Result<BTreeMap<(String, String), String>, Failure> {
+    let (mut pages, mut all) =
+        (Pages::new(&operator.admin, "users", || Call::ask(&user::LIST, &[realm])).patient(), BTreeMap::new());
+    while let Some(page) = pages.next().await? {
+        for person in &page {
+            let labels = list(person, "labels").iter().filter(|label| cell(label, "name").starts_with("voms."));
+            all.extend(labels.map(|label| ((cell(label, "name"), cell(label, "value")), cell(person, "id"))));
+        }
+    }
+    Ok(all)
+}
+
+pub(super) async fn run(operator: &Operator, args: ImportArgs) -> Result<(), Failure> {
+    let Some(source) = args.source else {
+        let lines =
+            args.lines.ok_or_else(|| Failure::Usage("woadctl import --help says what can be imported".to_owned()))?;
+        return lines::run(operator, lines).await;
+    };
+    let (Source::Indigo(With { how, .. })
+    | Source::Voms(With { how, .. })
+    | Source::Keycloak(With { how, .. })
+    | Source::File(With { how, .. })
+    | Source::Scim(With { how, .. })) = &source;
+    let realm = operator.admin.insist(|| Call::ask(&realm::SHOW, &[&how.realm])).await?;
+    let mut plan = match &source {
+        Source::Indigo(args) => indigo::plan(&args.source, jiff::Timestamp::now().as_millisecond().unsigned_abs())?,
+        Source::Voms(args) => voms::plan(&args.source, &labelled(operator, &how.realm).await?)?,
+        Source::Keycloak(args) => keycloak::plan(&args.source, &cell(&realm, "issuer"))?,
+        Source::File(args) => file::plan(&args.source)?,
+        Source::Scim(args) => scim::plan(&args.source).await?,
+    };
+    if plan.is_empty() && plan.report.missing() == 0 {
+        return Err(Failure::Stopped("there is nothing to import in the source".to_owned()));
+    }
+    let settings = realm.get("settings").unwrap_or(&Value::Null);
+    plan.settle_shared(is(settings, "email_unique"));
+    plan.check_algorithm(&cell(settings, "access_token_alg"));
+    note(&plan.found());
+    let progress = Progress::new(note);
+    let sender = Sender {
+        admin: &operator.admin,
+        realm: &how.realm,
+        at_once: how.parallel,
+        dry_run: how.dry_run,
+        progress: &progress,
+    };
+    let sent = sender.run(&mut plan).await;
+    operator.output.show(&plan.report.sorted(how.dry_run), Report::table)?;
+    sent.inspect_err(|_| note("broken off; what was carried stays, and the same command goes on from there"))?;
+    if plan.report.met_people() {
+        note("what an earlier run has brought stays here, also if it was deleted or revoked at the source since");
+    }
+    match plan.report.missing() {
+        0 => Ok(()),
+        missing => Err(Failure::Stopped(format!("the report names {missing} that can't be carried"))),
+    }
+}

@@ -1,0 +1,68 @@
+//! Which requests of a list or a log are sent again.
+
+use std::collections::BTreeSet;
+use std::io::{BufRead as _, BufReader};
+use std::path::Path;
+
+use crate::commands::input;
+use crate::failure::Failure;
+
+/// Where a GET only reads. Elsewhere it may sign somebody out, or confirm an address.
+const READS: [&str; 7] = ["/scim/", "/iam/", "/userinfo", "/jwk", "/.well-known/", "/registration/list", "/stats"];
+/// Below those: what acts, or has a secret in its address.
+const NOT: [&str; 6] = ["password", "account-linking", "token=", "secret", "code=", ".."];
+
+/// The path of a line that is a GET: `/path`, `GET /path`, a whole URL, or one of these within a line of a log.
+fn path(line: &str) -> Option<&str> {
+    let words: Vec<&str> = line.split([' ', '\t', '"']).filter(|word| !word.is_empty()).collect();
+    let target = match words.as_slice() {
+        [only] => only,
+        _ => words.iter().skip_while(|word| **word != "GET").nth(1)?,
+    };
+    let path = target
+        .split_once("://")
+        .filter(|_| !target.starts_with('/'))
+        .map_or(Some(*target), |(_, rest)| rest.get(rest.find('/')?..))?;
+    let lower = path.to_lowercase().replace("%2e", ".");
+    (READS.iter().any(|start| path.starts_with(start)) && !NOT.iter().any(|part| lower.contains(part))).then_some(path)
+}
+
+/// Each path once, in their order, and how many lines are none.
+pub(super) fn read(file: &Path) -> Result<(Vec<String>, usize), Failure> {
+    let (mut paths, mut seen, mut skipped) = (Vec::new(), BTreeSet::new(), 0);
+    for line in BufReader::new(input::open(file)?).split(b'\n') {
+        let line = line.map_err(|source| Failure::File { path: file.to_owned(), source })?;
+        let line = String::from_utf8_lossy(line.trim_ascii());
+        match path(&line) {
+            Some(path) => paths.extend(seen.insert(path.to_owned()).then(|| path.to_owned())),
+            None => skipped += usize::from(!line.is_empty() && !line.starts_with('#')),
+        }
+    }
+    if paths.is_empty() {
+        return Err(Failure::Usage(format!("{} has no GET of {}", file.display(), READS.join(", "))));
+    }
+    Ok((paths, skipped))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_reads_without_secrets_are_sent() {
+        let logged = r#"10.0.0.1 - - [25/Dec/2026:10:00:00 +0100] "GET /scim/Users?count=1 HTTP/1.1" 200 5 "-" "curl""#;
+        for line in ["/scim/Users?count=1", "GET /scim/Users?count=1", "https://a.example/scim/Users?count=1", logged] {
+            assert_eq!(path(line), Some("/scim/Users?count=1"), "{line}");
+        }
+        for line in [
+            "POST /scim/Users",
+            "/logout",
+            "/iam/../logout",
+            "/userinfo?access_token=x",
+            "/iam/password-reset/token/x",
+            "@b.example/scim/",
+        ] {
+            assert_eq!(path(line), None, "{line}");
+        }
+    }
+}

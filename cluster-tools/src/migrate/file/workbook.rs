@@ -1,0 +1,82 @@
+//! Workbooks of Excel and LibreOffice. A sheet is turned into CSV, row for line, and read as that is.
+
+use std::collections::BTreeMap;
+use std::io::{self, Cursor};
+
+use calamine::{Data, Reader as _, SheetVisible, Sheets};
+use zeroize::Zeroizing;
+
+/// No sheet of people is wider; a stray cell far out would make every row that long.
+const MAX_COLUMNS: u32 = 256;
+
+/// Cells that are not empty, by row and column from zero.
+type Cells = BTreeMap<(u32, u32), Data>;
+
+/// Whether these are the bytes of one: a ZIP file, or the older format of Excel.
+pub(super) fn is_one(bytes: &[u8]) -> bool {
+    bytes.starts_with(b"PK\x03\x04") || bytes.starts_with(b"\xd0\xcf\x11\xe0")
+}
+
+fn cells(book: &mut Sheets<Cursor<&[u8]>>, name: &str) -> Result<Cells, calamine::Error> {
+    let mut all = Cells::new();
+    if let Sheets::Xlsx(book) = book {
+        // Cell by cell: a range has room for all between its corners.
+        let mut reader = book.worksheet_cells_reader(name)?;
+        while let Some(cell) = reader.next_cell()? {
+            all.insert(cell.get_position(), cell.get_value().clone().into());
+        }
+    } else {
+        let range = book.worksheet_range(name)?;
+        let (top, left) = range.start().unwrap_or_default();
+        let place =
+            |row: usize, column: usize| Some((top + u32::try_from(row).ok()?, left + u32::try_from(column).ok()?));
+        all.extend(range.used_cells().filter_map(|(row, column, cell)| Some((place(row, column)?, cell.clone()))));
+    }
+    all.retain(|_, cell| *cell != Data::Empty);
+    Ok(all)
+}
+
+fn text(cell: &Data) -> String {
+    match cell {
+        Data::DateTime(at) => match at.to_ymd_hms_milli() {
+            (year, month, day, 0, 0, 0, _) => format!("{year:04}-{month:02}-{day:02}"),
+            (year, month, day, hour, minute, second, _) => {
+                format!("{year:04}-{month:02}-{day:02} {hour:02}:{minute:02}:{second:02}")
+            }
+        },
+        Data::DateTimeIso(at) => at.trim_end_matches("T00:00:00").to_owned(),
+        other => other.to_string().replace(['\r', '\n'], " "),
+    }
+}
+
+/// The sheet of this name, or the only one that is filled and not hidden.
+pub(super) fn as_csv(bytes: &[u8], named: Option<&str>) -> io::Result<Zeroizing<String>> {
+    let broken = |_| io::Error::other("can't be read as a workbook; is it damaged, or has it a password?");
+    let mut book = calamine::open_workbook_auto_from_rs(Cursor::new(bytes)).map_err(broken)?;
+    let mut filled = Vec::new();
+    for sheet in book.sheets_metadata().to_vec() {
+        if named.map_or(sheet.visible == SheetVisible::Visible, |named| named.eq_ignore_ascii_case(&sheet.name)) {
+            filled.extend(Some(cells(&mut book, &sheet.name).map_err(broken)?).filter(|cells| !cells.is_empty()));
+        }
+    }
+    let several =
+        || io::Error::other(format!("has the sheets {}: name a filled one by --sheet", book.sheet_names().join(", ")));
+    let cells = filled.pop().filter(|_| filled.is_empty()).ok_or_else(several)?;
+    // A table may begin in any column.
+    let left = cells.keys().map(|(_, column)| *column).min().unwrap_or_default();
+    let (mut csv, mut at) = (Zeroizing::new(String::new()), (0, left));
+    for ((row, column), cell) in &cells {
+        if *column - left >= MAX_COLUMNS || matches!(cell, Data::Error(_)) {
+            return Err(io::Error::other(format!(
+                "row {} has a cell with an error, or beyond {MAX_COLUMNS} columns",
+                row + 1
+            )));
+        }
+        csv.extend((at.0..*row).map(|_| '\n'));
+        csv.extend((if at.0 == *row { at.1 } else { left }..*column).map(|_| ','));
+        csv.extend(["\"", &text(cell).replace('"', "\"\""), "\""]);
+        at = (*row, *column);
+    }
+    csv.push('\n');
+    Ok(csv)
+}

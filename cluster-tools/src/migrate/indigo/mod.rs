@@ -1,0 +1,155 @@
+//! The database of INDIGO IAM. The columns that a dump has count, not its version.
+
+mod clients;
+mod grants;
+mod people;
+mod realm;
+mod secrets;
+
+use std::path::PathBuf;
+
+use clap::Args;
+
+use super::dump::{Cells, Dump, DumpArgs, Index, Row, Schema, Table};
+use super::plan::base64;
+use super::{Plan, Verdict};
+use crate::failure::Failure;
+
+#[derive(Args)]
+pub(crate) struct IndigoArgs {
+    #[command(flatten)]
+    dump: DumpArgs,
+    /// The file that `IAM_KEY_STORE_LOCATION` names, with the keys that services know.
+    #[arg(long, value_name = "FILE")]
+    keystore: Option<PathBuf>,
+    /// Which of its keys signs: `IAM_JWK_DEFAULT_KEY_ID`.
+    #[arg(long, value_name = "KID", default_value = "rsa1", requires = "keystore")]
+    signs: String,
+    /// A file with the value of `IAM_TOTP_MFA_PASSWORD_TO_ENCRYPT_AND_DECRYPT`, if people have second factors; a former one
+    /// may stand in a second line.
+    #[arg(long, value_name = "FILE")]
+    totp_password_file: Option<PathBuf>,
+}
+
+/// Tables that are carried, or tell how others are.
+const READ: &str = "access_token approved_site approved_site_scope authentication_holder authentication_holder_extension \
+    authentication_holder_request_parameter authentication_holder_scope client_contact client_details client_grant_type client_last_used \
+    client_post_logout_redirect_uri client_redirect_uri client_relying_party client_response_type client_scope iam_account \
+    iam_account_attrs iam_account_authority iam_account_client iam_account_group iam_account_labels iam_address iam_aup \
+    iam_aup_signature iam_authority iam_exchange_policy iam_exchange_scope_policies iam_group iam_group_attrs iam_group_labels \
+    iam_group_request iam_oidc_id iam_reg_request iam_reg_request_labels iam_revoked_at iam_saml_id iam_scope_policy \
+    iam_scope_policy_scope iam_ssh_key iam_totp_mfa iam_user_info iam_x509_cert pairwise_identifier refresh_token saved_user_auth \
+    schema_version system_scope token_scope whitelisted_site whitelisted_site_scope";
+
+/// Tables whose rows are of no use here, and why. Any other that has rows is a loss.
+const LEFT: [(&str, &str); 6] = [
+    (
+        "sign-ins that were under way",
+        "authorization_code device_code device_code_scope device_code_request_parameter spring_session spring_session_attributes",
+    ),
+    ("mails are not sent again", "iam_email_notification iam_notification_receiver"),
+    ("proxy certificates with their private keys are not kept here", "iam_x509_proxy"),
+    (
+        "the old server's own bookkeeping",
+        "shedlock iam_totp_admin_key iam_totp_recovery_code iam_account_login_lockout iam_ext_authn iam_ext_authn_attr \
+         saved_user_auth_authority saved_user_auth_info authentication_holder_authority authentication_holder_resource_id \
+         authentication_holder_response_type",
+    ),
+    (
+        "settings of clients that have no meaning here",
+        "client_authority client_claims_redirect_uri client_default_acr_value client_request_uri client_resource",
+    ),
+    (
+        "INDIGO IAM does not use these either",
+        "address blacklisted_site saved_registered_client user_info resource_set resource_set_scope permission permission_scope \
+         permission_ticket access_token_permissions policy policy_scope claim claim_issuer claim_token_format claim_to_policy \
+         claim_to_permission_ticket",
+    ),
+];
+
+fn is_among(names: &str, name: &str) -> bool {
+    names.split(' ').any(|known| known == name)
+}
+
+/// Keeps of the large tables only what is needed: a site has millions of access tokens.
+fn sieve(table: &Table, cells: &mut Cells) -> bool {
+    let text = |column: &str| table.column(column).and_then(|place| cells.get(place)?.as_deref()).unwrap_or_default();
+    match table.name() {
+        "token_scope" => text("scope") == clients::REGISTRATION_SCOPE,
+        "authentication_holder_request_parameter" => grants::PARAMETERS.contains(&text("param")),
+        "access_token" => {
+            let cell = table.column("token_value").and_then(|place| cells.get_mut(place)?.as_mut());
+            if let Some(token) = cell {
+                *token = digest(token).into();
+            }
+            true
+        }
+        name => is_among(READ, name),
+    }
+}
+
+/// The SHA-256 of a text, in base64.
+fn digest(text: &str) -> String {
+    base64(aws_lc_rs::digest::digest(&aws_lc_rs::digest::SHA256, text.as_bytes()))
+}
+
+const SCHEMA: Schema = Schema {
+    product: "INDIGO IAM",
+    needed: &[
+        ("iam_account", &["id", "uuid", "username", "password", "active", "user_info_id", "creationtime"]),
+        ("iam_user_info", &["id", "email"]),
+        ("client_details", &["id", "client_id", "client_secret", "token_endpoint_auth_method"]),
+        ("iam_scope_policy", &["id", "rule"]),
+    ],
+    sieve,
+    has_timestamps: |table| !table.starts_with("iam_") || table.ends_with("_request"),
+};
+
+/// The tables that others refer to.
+struct Site<'a> {
+    dump: &'a Dump,
+    accounts: Index<'a>,
+    groups: Index<'a>,
+    clients: Index<'a>,
+    now_ms: u64,
+}
+
+fn person_key(account: Row<'_>) -> String {
+    format!("person:{}", account.text("uuid"))
+}
+
+fn group_key(group: Row<'_>) -> String {
+    format!("group:{}", group.text("uuid"))
+}
+
+/// Reads all.
+///
+/// # Errors
+/// When a file can't be read, the dump is none of INDIGO IAM, or the password for second factors is missing or wrong.
+pub(crate) fn plan(args: &IndigoArgs, now_ms: u64) -> Result<Plan, Failure> {
+    let mut plan = Plan::default();
+    secrets::keys(&mut plan, args.keystore.as_deref(), &args.signs)?;
+    let dump = &args.dump.read(&SCHEMA)?;
+    if dump.count("iam_account") == 0 {
+        return Err(Failure::Stopped("the dump has no people: was it made with --no-data?".to_owned()));
+    }
+    let (accounts, groups, clients) =
+        (dump.by("iam_account", "id"), dump.by("iam_group", "id"), dump.by("client_details", "id"));
+    let site = Site { dump, accounts, groups, clients, now_ms };
+    let seeds = secrets::seeds(dump, args.totp_password_file.as_deref())?;
+    realm::add(&mut plan, &site);
+    people::add(&mut plan, &site, &seeds);
+    clients::add(&mut plan, &site);
+    grants::add(&mut plan, &site);
+    for (name, table) in dump.tables.iter().filter(|(name, table)| table.count != 0 && !is_among(READ, name)) {
+        match LEFT.iter().find(|(_, names)| is_among(names, name)) {
+            Some((why, _)) => plan.leave(name, table.count, why),
+            None => plan.say(
+                Verdict::NotCarried,
+                (name, &format!("all {} of its rows", table.count)),
+                "this table is not known here",
+            ),
+        }
+    }
+    Ok(plan)
+}

@@ -1,0 +1,274 @@
+//! All that is to be sent, in the order in which one thing needs the other.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
+use serde::de::DeserializeOwned;
+use serde_json::Value;
+use woad_wire::Secret;
+use woad_wire::import::{FormerPerson, Record, Thing};
+use woad_wire::user::{Certificate, LinkedAccount, SshKey};
+
+use super::report::{Report, Verdict};
+
+/// Fields of a person in which other servers keep the blanks that somebody has typed, and Woad refuses them.
+const TRIMMED: [&str; 8] =
+    ["name", "display_name", "nick_name", "title", "affiliation", "emails", "phones", "addresses"];
+
+/// A record, and how the report names it.
+pub(super) struct Item {
+    pub(super) place: String,
+    pub(super) what: String,
+    pub(super) record: Record,
+}
+
+/// Records that can be sent side by side, or one after the other.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Stage {
+    order: u8,
+    /// Of groups: higher ones come first.
+    depth: usize,
+    pub(super) kind: &'static str,
+    pub(super) in_turn: bool,
+}
+
+impl Stage {
+    /// Tokens come last: policies that deny are there before anything can be refreshed.
+    const fn of(thing: &Thing, depth: usize) -> Self {
+        let (order, kind, in_turn) = match thing {
+            Thing::Key { .. } | Thing::PrivateKey { .. } => (0, "signing keys", true),
+            Thing::Scope(_) => (1, "scopes", true),
+            Thing::Rules { .. } => (2, "rules of use", true),
+            Thing::Group(_) => (3, "groups", false),
+            Thing::IdentityManager { .. } => (4, "identity managers", true),
+            Thing::Person(_) => (5, "people", false),
+            Thing::Certificate { .. } => (6, "certificates", false),
+            Thing::SshKey { .. } => (7, "SSH keys", false),
+            Thing::LinkedAccount { .. } => (8, "linked accounts", false),
+            Thing::Membership { .. } => (9, "memberships", false),
+            Thing::Manager { .. } | Thing::Administrator { .. } | Thing::Reader { .. } => (10, "roles", true),
+            Thing::Client(_) => (11, "clients", false),
+            Thing::Owner { .. } => (12, "owners of clients", true),
+            Thing::NoPermitAll | Thing::ScopePolicy(_) => (13, "scope policies", true),
+            Thing::ExchangePolicy(_) => (14, "exchange policies", true),
+            Thing::Application(_) | Thing::GroupRequest { .. } => (15, "requests", true),
+            Thing::PairwiseSubject { .. } => (16, "pairwise subjects", false),
+            Thing::Approval(_) => (17, "approvals", false),
+            Thing::RefreshToken(_) => (18, "refresh tokens", false),
+        };
+        Self { order, depth, kind, in_turn }
+    }
+}
+
+/// Where a row stands in its source, and what people call it.
+pub(super) type Named<'a> = (&'a str, &'a str);
+
+/// See the module's documentation.
+#[derive(Default)]
+pub(crate) struct Plan {
+    pub(super) stages: BTreeMap<Stage, Vec<Item>>,
+    keys: BTreeSet<String>,
+    /// The algorithm of the key that signed at the source, if that key comes along.
+    pub(super) signed_by: Option<&'static str>,
+    pub(crate) report: Report,
+}
+
+impl Plan {
+    /// Adds a record. The second of one key is the same said again, unless it is a person, a group or a client.
+    pub(super) fn add(&mut self, named: Named<'_>, key: String, thing: Thing) {
+        self.add_below(0, named, key, thing);
+    }
+
+    /// The same for a group or a membership, so deep in the tree.
+    pub(super) fn add_below(&mut self, depth: usize, (place, what): Named<'_>, key: String, thing: Thing) {
+        if self.keys.insert(key.clone()) {
+            let stage = self.stages.entry(Stage::of(&thing, depth)).or_default();
+            stage.push(Item { place: place.to_owned(), what: what.to_owned(), record: Record { key, thing } });
+        } else if matches!(thing, Thing::Person(_) | Thing::Group(_) | Thing::Client(_)) {
+            self.refuse((place, what), "an earlier row has the same id or name");
+        }
+    }
+
+    pub(crate) fn is_empty(&self) -> bool {
+        self.stages.is_empty()
+    }
+
+    pub(super) fn has(&self, key: &str) -> bool {
+        self.keys.contains(key)
+    }
+
+    pub(super) fn say(&mut self, verdict: Verdict, (place, what): Named<'_>, why: impl Into<String>) {
+        self.report.say(verdict, place, what, why);
+    }
+
+    pub(super) fn refuse(&mut self, named: Named<'_>, why: impl Into<String>) {
+        self.say(Verdict::NotCarried, named, why);
+    }
+
+    /// Says of so many rows at once why they are of no use here.
+    pub(super) fn leave(&mut self, place: &str, rows: usize, why: &str) {
+        if rows != 0 {
+            self.say(Verdict::LeftBehind, (place, &format!("{rows} {}", if rows == 1 { "row" } else { "rows" })), why);
+        }
+    }
+
+    /// Adds a person whose fields are given as the API has them. Empty ones are left out, and blanks around names and addresses.
+    pub(super) fn person(&mut self, named: Named<'_>, key: &str, mut fields: Value, rest: FormerPerson) {
+        for name in TRIMMED {
+            if let Some(field) = fields.get_mut(name) {
+                trim(field);
+            }
+        }
+        match typed(fields) {
+            Ok(fields) => self.add(named, key.to_owned(), Thing::Person(Box::new(FormerPerson { fields, ..rest }))),
+            Err(why) => self.refuse(named, why),
+        }
+    }
+
+    pub(super) fn certificate(&mut self, named: Named<'_>, person: &str, certificate: Certificate) {
+        let names = [&certificate.subject, &certificate.issuer, &certificate.pem];
+        let name = if certificate.subject.is_empty() { names.get(2..) } else { names.get(..2) };
+        let key = format!("certificate:{person}:{:?}", name.unwrap_or_default());
+        self.add(named, key, Thing::Certificate { person: person.to_owned(), certificate });
+    }
+
+    pub(super) fn ssh_key(&mut self, named: Named<'_>, person: &str, ssh_key: SshKey) {
+        self.add(
+            named,
+            format!("ssh-key:{person}:{}", ssh_key.value),
+            Thing::SshKey { person: person.to_owned(), ssh_key },
+        );
+    }
+
+    pub(super) fn linked(&mut self, named: Named<'_>, person: &str, account: LinkedAccount) {
+        let key = format!("linked:{person}:{} {}", account.issuer, account.subject);
+        self.add(named, key, Thing::LinkedAccount { person: person.to_owned(), account });
+    }
+
+    pub(super) fn membership(&mut self, named: Named<'_>, person: &str, group: &str) {
+        let thing = Thing::Membership { person: person.to_owned(), group: group.to_owned(), starts_ms: 0, ends_ms: 0 };
+        self.add(named, format!("membership:{person}:{group}"), thing);
+    }
+
+    pub(super) fn manager(&mut self, named: Named<'_>, person: &str, group: &str) {
+        let thing = Thing::Manager { person: person.to_owned(), group: group.to_owned() };
+        self.add(named, format!("manager:{person}:{group}"), thing);
+    }
+
+    pub(super) fn administrator(&mut self, named: Named<'_>, person: &str) {
+        self.add(named, format!("administrator:{person}"), Thing::Administrator { person: person.to_owned() });
+    }
+
+    pub(super) fn reader(&mut self, named: Named<'_>, person: &str) {
+        self.add(named, format!("reader:{person}"), Thing::Reader { person: person.to_owned() });
+    }
+
+    /// Takes out every certificate that two people have: it opens neither account until an administrator decides. Names the addresses
+    /// that people share, and leaves each with the first of them where the realm wants them unique.
+    pub(crate) fn settle_shared(&mut self, unique_addresses: bool) {
+        let mut holders: BTreeMap<(String, String), usize> = BTreeMap::new();
+        let names = |item: &Item| match &item.record.thing {
+            Thing::Certificate { certificate, .. } if !certificate.subject.is_empty() => {
+                Some((certificate.subject.clone(), certificate.issuer.clone()))
+            }
+            _ => None,
+        };
+        self.stages.values().flatten().filter_map(names).for_each(|names| *holders.entry(names).or_default() += 1);
+        let is_shared = |names: &(String, String)| holders.get(names).is_some_and(|count| *count > 1);
+        let mut first: BTreeMap<String, String> = BTreeMap::new();
+        for items in self.stages.values_mut() {
+            for item in items.extract_if(.., |item| names(item).is_some_and(|names| is_shared(&names))) {
+                self.report.say(Verdict::NotCarried, &item.place, &item.what, "two people have this certificate");
+            }
+            for item in items {
+                let Thing::Person(person) = &mut item.record.thing else { continue };
+                person.same_as_holder_of.retain(|one| !is_shared(&(one.subject.clone(), one.issuer.clone())));
+                let Some(emails) = &mut person.fields.emails else { continue };
+                emails.retain(|email| {
+                    let holder = first.entry(email.0.value.to_lowercase()).or_insert_with(|| item.what.clone());
+                    if *holder != item.what {
+                        let how = if unique_addresses { "is without" } else { "shares" };
+                        let why = format!("{how} the address {}, which {holder} has", email.0.value);
+                        self.report.say(Verdict::Altered, &item.place, &item.what, why);
+                    }
+                    *holder == item.what || !unique_addresses
+                });
+            }
+        }
+    }
+
+    /// Names it if the realm, whose access tokens have this algorithm, would not sign them with the key that services know.
+    pub(crate) fn check_algorithm(&mut self, own: &str) {
+        if let Some(former) = self.signed_by.filter(|former| *former != own) {
+            let why = format!(
+                "services don't know the key that signs them: woadctl realm update --access-token-alg {former}"
+            );
+            self.say(Verdict::Urgent, ("access tokens", own), why);
+        }
+    }
+
+    /// How much of each kind there is.
+    pub(crate) fn found(&self) -> String {
+        let mut counts: Vec<(&str, usize)> = Vec::new();
+        for (stage, items) in &self.stages {
+            match counts.last_mut().filter(|(kind, _)| *kind == stage.kind) {
+                Some((_, count)) => *count += items.len(),
+                None => counts.push((stage.kind, items.len())),
+            }
+        }
+        let all: Vec<String> = counts.into_iter().map(|(kind, count)| format!("{kind} {count}")).collect();
+        if all.is_empty() { "found nothing".to_owned() } else { format!("found: {}", all.join(", ")) }
+    }
+}
+
+fn trim(value: &mut Value) {
+    match value {
+        Value::String(text) => *text = text.trim().to_owned(),
+        Value::Array(all) => all.iter_mut().for_each(trim),
+        Value::Object(all) => all.values_mut().for_each(trim),
+        _ => {}
+    }
+}
+
+/// Takes out what is null or empty. Says whether anything is left.
+pub(super) fn prune(value: &mut Value) -> bool {
+    match value {
+        Value::Null => false,
+        Value::String(text) => !text.is_empty(),
+        Value::Array(all) => {
+            all.retain_mut(prune);
+            !all.is_empty()
+        }
+        Value::Object(all) => {
+            all.retain(|_, value| prune(value));
+            !all.is_empty()
+        }
+        Value::Bool(_) | Value::Number(_) => true,
+    }
+}
+
+/// A body of the API, without what is null or empty. The error repeats no value.
+pub(super) fn typed<T: DeserializeOwned>(mut value: Value) -> Result<T, String> {
+    prune(&mut value);
+    serde_json::from_value(value).map_err(|error| {
+        let text = error.to_string();
+        let is_harmless = text.starts_with("unknown field") || text.starts_with("missing field");
+        let first = text.split(", expected").next().filter(|_| is_harmless);
+        first.unwrap_or("a field has a value of another type than it should").to_owned()
+    })
+}
+
+/// `None` for an empty text.
+pub(super) fn secret(text: &str) -> Option<Secret> {
+    (!text.is_empty()).then(|| Secret(text.to_owned().into()))
+}
+
+pub(super) fn base64(bytes: impl AsRef<[u8]>) -> String {
+    BASE64_STANDARD.encode(bytes)
+}
+
+/// Whether it is a UUID as ids are written here.
+pub(super) fn is_uuid(text: &str) -> bool {
+    uuid::Uuid::try_parse(text).is_ok_and(|id| id.to_string() == text)
+}
