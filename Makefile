@@ -119,7 +119,7 @@ bench-lists: bench-build ## people, groups and lists alone: 10⁶ people and mem
 	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" lists $(PEOPLE)'
 
 .PHONY: bench-import
-bench-import: bench-build ## woadctl import beside the same people made by SCIM; PEOPLE=100000: as many
+bench-import: bench-build ## woadctl import file beside the same people made by SCIM; PEOPLE=10000: as many
 	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" import $(PEOPLE)'
 
 .PHONY: bench-directory

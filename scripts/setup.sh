@@ -75,6 +75,8 @@ if wants bench; then
     have zstd || clients+=(zstd)
     have_tool slapd || clients+=(slapd)
     have ldapmodify || clients+=(ldap-utils)
+    have_tool mariadbd || clients+=(mariadb-server-core)
+    have mariadb-dump || clients+=(mariadb-client)
 fi
 if [[ $level == package ]]; then
     have buildah || missing+=(buildah)

@@ -1,26 +1,30 @@
-//! `woadctl import` beside the same people made by SCIM, in turns, through one follower of three.
+//! `woadctl import file` beside the same people made by SCIM, each through a follower of a fresh cluster of three.
 
 use std::fmt::Write as _;
-use std::process::{Command, Stdio};
-use std::time::Instant;
+use std::process::Stdio;
+use std::time::{Duration, Instant};
 
 use anyhow::ensure;
-use woad_tests::{Node, program};
+use tokio::process::Command;
+use woad_tests::program;
 
 use crate::bench;
-use crate::load::{self, Rates};
-use crate::measure::RUNS;
+use crate::load;
 use crate::report::{Report, Row};
 use crate::scim::Provisioner;
 use crate::world::Cluster;
 
 /// SCIM creates under way: more make it no faster.
 const IN_FLIGHT: usize = 64;
+/// How often it is looked up how far an import is.
+const LOOK: Duration = Duration::from_millis(50);
 
-/// Imports so many people, named after the run. Says how many a second.
-fn import(cluster: &Cluster, node: &Node, run: usize, count: usize) -> anyhow::Result<f64> {
-    let lines = (0..count).fold(String::new(), |mut lines, number| {
-        let name = format!("import{run}x{number:07}");
+fn name(number: usize) -> String {
+    format!("import{number:07}")
+}
+
+fn lines(count: usize) -> String {
+    (0..count).map(name).fold(String::new(), |mut lines, name| {
         // Writing to a string cannot fail.
         let _ = writeln!(
             lines,
@@ -28,37 +32,55 @@ fn import(cluster: &Cluster, node: &Node, run: usize, count: usize) -> anyhow::R
              \"display_name\":\"Test {name}\",\"emails\":[{{\"value\":\"{name}@example.org\",\"primary\":true}}]}}"
         );
         lines
-    });
+    })
+}
+
+/// Imports so many people. Says how many a second, and how many times as long the last tenth of them took as the first.
+async fn import(cluster: &Cluster, count: usize) -> anyhow::Result<(f64, f64)> {
+    let [node, _] = cluster.followers()?;
     let file = node.data().join("import.jsonl");
-    std::fs::write(&file, lines)?;
+    std::fs::write(&file, lines(count))?;
     let mut command = Command::new(program("woadctl")?);
     command.arg("--socket").arg(node.data().join("woad.sock"));
-    command.args(["import", "--realm", &cluster.realm.id, "--file"]).arg(&file).stdout(Stdio::null());
-    let start = Instant::now();
-    ensure!(command.stderr(Stdio::null()).status()?.success(), "the import failed");
-    let took = start.elapsed();
-    std::fs::remove_file(file)?;
-    Ok(f64::from(u32::try_from(count)?) / took.as_secs_f64())
+    command
+        .args(["import", "file", "--realm", &cluster.realm.id])
+        .arg(&file)
+        .stdout(Stdio::null())
+        .stderr(Stdio::null());
+    let (start, mut child) = (Instant::now(), command.kill_on_drop(true).spawn()?);
+    let mut arrival = async |number: usize| {
+        let path = format!("/v1/realms/{}/users/name:{}", cluster.realm.id, name(number));
+        while node.admin.get(&path).await?.status != 200 {
+            ensure!(child.try_wait()?.is_none_or(|status| status.success()), "the import failed");
+            tokio::time::sleep(LOOK).await;
+        }
+        Ok(start.elapsed().as_secs_f64())
+    };
+    let mut first = -arrival(0).await?;
+    first += arrival(count / 10).await?;
+    let mut last = -arrival(count - count / 10 - 1).await?;
+    last += arrival(count - 1).await?;
+    ensure!(child.wait().await?.success(), "the import failed");
+    Ok((f64::from(u32::try_from(count)?) / start.elapsed().as_secs_f64(), last / first))
 }
 
 pub(crate) fn run(count: usize) -> anyhow::Result<()> {
+    ensure!(count >= 1_000, "fewer than 1000 people are imported too quickly to be measured");
     bench::run(async |folder, _, report: &mut Report| {
         let cluster = Cluster::form(folder).await?;
         let provisioner = Provisioner::register(&cluster).await?;
         let [follower, _] = cluster.followers()?;
         let call = provisioner.call([follower], &cluster)?;
-        let (mut by_scim, mut imports) = (Rates::default(), Vec::new());
-        for run in 0..RUNS {
-            by_scim.add(load::run(&call, IN_FLIGHT, &provisioner.creates(count)).await?);
-            imports.push(import(&cluster, follower, run, count)?);
-        }
-        imports.sort_by(f64::total_cmp);
-        let by_scim = by_scim.middle()?.per_second;
-        let middle = imports.get(imports.len() / 2).copied().unwrap_or_default();
+        let by_scim = load::run(&call, IN_FLIGHT, &provisioner.creates(count)).await?.per_second;
+        cluster.processes.stop().await?;
+
+        let cluster = Cluster::form(folder).await?;
+        let (rate, slowing) = import(&cluster, count).await?;
         let row =
-            Row::new(format!("woadctl import: {count} people without passwords, follower of three"), middle, "/s");
+            Row::new(format!("woadctl import file: {count} people without passwords, follower of three"), rate, "/s");
         let beside = format!("the same by SCIM, {IN_FLIGHT} in flight");
-        report.add(row.beside_figure(&beside, by_scim, middle / by_scim));
+        let pace = format!("the last tenth took {slowing:.2} times as long as the first");
+        report.add(row.beside_figure(&beside, by_scim, rate / by_scim).note(pace));
         cluster.processes.stop().await
     })
 }

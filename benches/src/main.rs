@@ -75,7 +75,7 @@ const USAGE: &str = "usage: woad-benches quick                (everything that i
     woad-benches large                     (a million people, a million families, ten million tokens; --users N,\n\
                                             --families N, --tokens N: as many)\n\
     woad-benches lists [N]                 (a million people, or N, at one node, and every list of them)\n\
-    woad-benches import [N]                (10⁴ people, or N, by `woadctl import`, beside the same by SCIM)\n\
+    woad-benches import [N]                (10⁵ people, or N, by `woadctl import file`, beside the same by SCIM)\n\
     woad-benches directory [N]             (50,000 people, or N, from slapd, beside as many by SCIM)\n\
     woad-benches backup [N]                (backup and restore of a million people, or N, beside tar, zstd and age)\n\
     woad-benches signer ES256|RS256 PORT   (what a token costs at least: started by quick)\n\
@@ -97,7 +97,7 @@ fn main() -> ExitCode {
         ["large", sizes @ ..] => Sizes::parse(sizes).and_then(large::run),
         ["lists"] => lists::run(1_000_000),
         ["lists", count] => count.parse().context("no count of people").and_then(lists::run),
-        ["import"] => import::run(10_000),
+        ["import"] => import::run(100_000),
         ["import", count] => count.parse().context("no count of people").and_then(import::run),
         ["directory"] => directory::run(50_000),
         ["directory", count] => count.parse().context("no count of people").and_then(directory::run),

@@ -92,11 +92,19 @@ impl TestVo {
             let member = path(format!("groups/{id}/members/{}", alice.id));
             admin.send("PUT", &member, "", Bytes::new()).await?.expect(200)?;
         }
+        self.serve(admin, realm).await?;
+        Ok(alice)
+    }
+
+    /// Makes the VO alone, in a realm that has its group.
+    ///
+    /// # Errors
+    /// When it is refused.
+    pub async fn serve(&self, admin: &Admin, realm: &Realm) -> Result<()> {
         let vo = json!({
             "name": VO, "host": HOST, "port": 15000,
             "certificate": Self::read("host.cert.pem")?, "key": Self::read("host.key.pem")?,
         });
-        admin.post(&path("vos".to_owned()), &vo).await?.expect(201)?;
-        Ok(alice)
+        admin.post(&format!("/v1/realms/{}/vos", realm.id), &vo).await?.expect(201).map(drop)
     }
 }

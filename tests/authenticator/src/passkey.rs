@@ -85,7 +85,8 @@ impl Passkey {
     }
 
     /// Its public key, by the numbers of RFC 9053 and RFC 8230.
-    fn cose_key(&self) -> Vec<u8> {
+    #[must_use]
+    pub fn cose_key(&self) -> Vec<u8> {
         let bytes = |some: &[u8]| Value::Bytes(some.to_vec());
         let (kind, algorithm, rest) = match &self.key {
             Key::Es256(key) => {

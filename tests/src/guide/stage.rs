@@ -75,7 +75,7 @@ impl Stage {
             for path in ["etc/woad/tls", "var/lib", "root/expired", "root/renewed"] {
                 fs::create_dir_all(host.folder.join(path))?;
             }
-            let names = ["iam.example.org", &format!("{name}.example.org")];
+            let names = ["iam.example.org", &format!("{name}.example.org"), "localhost"];
             authority.issue(&names, &host.folder.join("etc/woad/tls"))?;
             authority.issue_until(&names, &host.folder.join("root/expired"), Some(ENDED))?;
             authority.issue(&names, &host.folder.join("root/renewed"))?;

@@ -1,0 +1,15 @@
+//! A site moves in: dumps of a real MariaDB, exports, files and a running server, all by `woadctl`.
+
+#![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
+
+mod files;
+mod guide;
+mod indigo;
+mod indigo_cases;
+mod interrupted;
+mod keycloak;
+mod keycloak_export;
+mod rehearse;
+mod scim;
+mod voms;
+mod world;
