@@ -95,7 +95,7 @@ async fn realms_that_cannot_be_are_refused() {
         (r#"{"id":"vo","issuer":"https://b.example"}"#.to_owned(), 409, "exists"),
         (with("https://iam.example.org/", ""), 409, "host-taken"),
         (with("http://b.example", ""), 400, "invalid-realm"),
-        (with("https://b.example/path", ""), 400, "invalid-realm"),
+        (with("https://b.example/a//b", ""), 400, "invalid-realm"),
         (with(b, r#","hosts":["c.example"]"#), 400, "invalid-realm"),
         (with(b, r#","hosts":["b.example","a b"]"#), 400, "invalid-realm"),
         (with(b, r#","settings":{"access_token_alg":"none"}"#), 400, "invalid-realm"),

@@ -66,7 +66,7 @@ pub(crate) async fn bad_documents_and_values_are_400_and_change_nothing(world: &
         ("a bidi override", json!({"id": "a\u{202e}b"})),
         ("no issuer", json!({"issuer": null})),
         ("a plain issuer", json!({"issuer": "http://new.test"})),
-        ("an issuer with a path", json!({"issuer": "https://new.test/a"})),
+        ("an issuer with an empty part in its path", json!({"issuer": "https://new.test/a//b"})),
         ("an issuer with user info", json!({"issuer": "https://a@new.test"})),
         ("an issuer without its host", json!({"hosts": ["other-host.test"]})),
         ("40 hosts", json!({"hosts": many})),
