@@ -38,8 +38,8 @@ fi
 
 # Two checkouts give their crates the same names in a shared target directory, and cargo tells them apart by file times alone:
 # going back to the older checkout it would take the newer one's code for fresh. So whoever builds after another forgets what
-# was built of our own crates, and only of these.
+# was built of our own crates, and only of these. What the compiler kept of them, some gigabytes, fits no other folder either.
 if [[ $(cat "$CARGO_TARGET_DIR/.checkout" 2>/dev/null) != "$root" ]]; then
-    rm -rf "$CARGO_TARGET_DIR"/*/.fingerprint/{woad,woad-*,woadctl-*,raft-store-*}
+    rm -rf "$CARGO_TARGET_DIR"/*/.fingerprint/{woad,woad-*,woadctl-*,raft-store-*} "$CARGO_TARGET_DIR"/*/incremental
     printf '%s\n' "$root" >"$CARGO_TARGET_DIR/.checkout"
 fi

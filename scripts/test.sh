@@ -23,6 +23,14 @@ fi
 export WOAD_ARTIFACTS="${WOAD_ARTIFACTS:-$WOAD_CACHE/artifacts}"
 mkdir -p "$WOAD_ARTIFACTS"
 
+# Nodes refuse writes when less than 4 GiB are free, and the tests that run at the same time take two more.
+free=$(($(stat --file-system --format '%a * %S' "${TMPDIR:-/tmp}") >> 30))
+if ((free < 6)); then
+    echo "test.sh: $free GiB are free in ${TMPDIR:-/tmp}, and the tests' nodes need 6. Name another disk in TMPDIR, or make room:" >&2
+    du -sh "$CARGO_TARGET_DIR"/*/ >&2
+    exit 1
+fi
+
 if scripts/nextest.sh; then
     # Four places for each processor: .config/nextest.toml says how many of them a test takes.
     status=0
