@@ -8,6 +8,7 @@ to the domain, that no Rust file is too long, and that no more files need each o
     api/pages, api/console -> api/frame -> api/http, api/enrolment
     node, api/* -> api/scim-resources -> api/identity        node, api/pages, api/iam, api/admin -> api/enrolment -> api/identity
     node, api/* -> api/sources -> api/directory -> api/identity        api/sources -> api/http, outgoing
+    api/directory, api/sources -> saml
     node, api/*, woadctl -> attribute-certificates        node, api/* without identity, woadctl -> grid-certificates
 
 `raft-store` never names a user, `identity` never names HTTP, protocols never import each other, and the programs that look
@@ -49,6 +50,8 @@ SCIM_RESOURCES = "woad-scim-resources"
 BACKUP = "woad-backup"
 # The format of VOMS attribute certificates.
 ATTRIBUTE_CERTIFICATES = "woad-attribute-certificates"
+# SAML's messages and metadata.
+SAML = "woad-saml"
 # What operators' programs and the administration API say to each other.
 WIRE = "woad-wire"
 # What node and woadctl both know of each setting.
@@ -85,10 +88,11 @@ def allowed(name, folder, members):
         WIRE: set(),
         FIELDS: set(),
         ATTRIBUTE_CERTIFICATES: set(),
+        SAML: set(),
         IDENTITY: {CORE, ATTRIBUTE_CERTIFICATES, FIELDS},
         ENROLMENT: {IDENTITY, CORE},
-        DIRECTORY: {IDENTITY, CORE, FIELDS},
-        SOURCES: {DIRECTORY, HTTP, IDENTITY, CORE, OUTGOING},
+        DIRECTORY: {IDENTITY, CORE, FIELDS, SAML},
+        SOURCES: {DIRECTORY, HTTP, IDENTITY, CORE, OUTGOING, SAML},
         SCIM_RESOURCES: {IDENTITY, CORE},
         FRAME: {HTTP, IDENTITY, ENROLMENT, CORE},
         HTTP: {IDENTITY, CORE, ADMISSION, OUTGOING, WIRE, GRID_CERTIFICATES},

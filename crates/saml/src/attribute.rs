@@ -1,0 +1,61 @@
+//! The attributes that research federations use, by the names that people know and those that travel.
+
+/// One of them.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Known {
+    /// As in a directory.
+    pub name: &'static str,
+    /// As in an assertion.
+    pub uri: &'static str,
+    /// Whether its values end with `@` and a domain, which has to be the institute's.
+    pub is_scoped: bool,
+}
+
+const fn plain(name: &'static str, uri: &'static str) -> Known {
+    Known { name, uri, is_scoped: false }
+}
+
+const fn scoped(name: &'static str, uri: &'static str) -> Known {
+    Known { name, uri, is_scoped: true }
+}
+
+const KNOWN: &[Known] = &[
+    scoped("subject-id", "urn:oasis:names:tc:SAML:attribute:subject-id"),
+    scoped("pairwise-id", "urn:oasis:names:tc:SAML:attribute:pairwise-id"),
+    scoped("eduPersonUniqueId", "urn:oid:1.3.6.1.4.1.5923.1.1.1.13"),
+    scoped("eduPersonPrincipalName", "urn:oid:1.3.6.1.4.1.5923.1.1.1.6"),
+    scoped("eduPersonScopedAffiliation", "urn:oid:1.3.6.1.4.1.5923.1.1.1.9"),
+    plain("eduPersonTargetedID", "urn:oid:1.3.6.1.4.1.5923.1.1.1.10"),
+    plain("eduPersonAffiliation", "urn:oid:1.3.6.1.4.1.5923.1.1.1.1"),
+    plain("eduPersonEntitlement", "urn:oid:1.3.6.1.4.1.5923.1.1.1.7"),
+    plain("eduPersonAssurance", "urn:oid:1.3.6.1.4.1.5923.1.1.1.11"),
+    plain("eduPersonOrcid", "urn:oid:1.3.6.1.4.1.5923.1.1.1.16"),
+    plain("isMemberOf", "urn:oid:1.3.6.1.4.1.5923.1.5.1.1"),
+    plain("schacHomeOrganization", "urn:oid:1.3.6.1.4.1.25178.1.2.9"),
+    plain("uid", "urn:oid:0.9.2342.19200300.100.1.1"),
+    plain("mail", "urn:oid:0.9.2342.19200300.100.1.3"),
+    plain("cn", "urn:oid:2.5.4.3"),
+    plain("sn", "urn:oid:2.5.4.4"),
+    plain("o", "urn:oid:2.5.4.10"),
+    plain("ou", "urn:oid:2.5.4.11"),
+    plain("title", "urn:oid:2.5.4.12"),
+    plain("telephoneNumber", "urn:oid:2.5.4.20"),
+    plain("givenName", "urn:oid:2.5.4.42"),
+    plain("employeeNumber", "urn:oid:2.16.840.1.113730.3.1.3"),
+    plain("preferredLanguage", "urn:oid:2.16.840.1.113730.3.1.39"),
+    plain("displayName", "urn:oid:2.16.840.1.113730.3.1.241"),
+];
+
+/// The one with this name or URI. In names, letter case and hyphens don't matter: INDIGO IAM writes `subjectId`.
+#[must_use]
+pub fn known(called: &str) -> Option<&'static Known> {
+    let letters = |name: &str| name.replace('-', "").to_ascii_lowercase();
+    let name = letters(called.strip_prefix("urn:mace:dir:attribute-def:").unwrap_or(called));
+    KNOWN.iter().find(|known| known.uri == called).or_else(|| KNOWN.iter().find(|known| letters(known.name) == name))
+}
+
+/// The one name under which an attribute is filed, however it is called.
+#[must_use]
+pub fn uri(called: &str) -> &str {
+    known(called).map_or(called, |known| known.uri)
+}

@@ -1,0 +1,89 @@
+//! XML Encryption of one element (SAML Core §6): AES under a key that is wrapped by RSA-OAEP.
+
+use aws_lc_rs::cipher::{DecryptingKey, DecryptionContext, UnboundCipherKey};
+use aws_lc_rs::{aead, cipher, rsa};
+
+use crate::fault::Fault;
+use crate::key_pair::KeyPairs;
+use crate::names::{ENCRYPTION, SIGNATURE};
+use crate::xml::{self, Element};
+
+const AES128_GCM: &str = "http://www.w3.org/2009/xmlenc11#aes128-gcm";
+const AES256_GCM: &str = "http://www.w3.org/2009/xmlenc11#aes256-gcm";
+const AES128_CBC: &str = "http://www.w3.org/2001/04/xmlenc#aes128-cbc";
+const AES256_CBC: &str = "http://www.w3.org/2001/04/xmlenc#aes256-cbc";
+const OAEP_MGF1P: &str = "http://www.w3.org/2001/04/xmlenc#rsa-oaep-mgf1p";
+const OAEP: &str = "http://www.w3.org/2009/xmlenc11#rsa-oaep";
+/// What our metadata name, the best first.
+pub(crate) const METHODS: [&str; 5] = [AES256_GCM, AES128_GCM, AES256_CBC, AES128_CBC, OAEP_MGF1P];
+
+const ENCRYPTION_11: &str = "http://www.w3.org/2009/xmlenc11#";
+/// Wrapped keys of one element: each costs a private key operation.
+const MAX_WRAPPED: usize = 2;
+const BLOCK: usize = 16;
+
+/// The part of an algorithm's name behind `#`, if the element is there.
+fn short<'a>(method: Option<&'a Element>, default: &'a str) -> &'a str {
+    method.map_or(default, |method| method.value("Algorithm").rsplit('#').next().unwrap_or_default())
+}
+
+/// RSA with the padding of PKCS 1.5 is not among them: its errors give the key away.
+fn wrapping(wrapped: &Element) -> Result<&'static rsa::OaepAlgorithm, Fault> {
+    let method = wrapped.one(ENCRYPTION, "EncryptionMethod")?;
+    let digest = short(method.optional(SIGNATURE, "DigestMethod")?, "sha1");
+    let mask = short(method.optional(ENCRYPTION_11, "MGF")?, "mgf1sha1");
+    match (method.value("Algorithm"), digest, mask) {
+        (OAEP | OAEP_MGF1P, "sha1", "mgf1sha1") => Ok(&rsa::OAEP_SHA1_MGF1SHA1),
+        (OAEP, "sha256", "mgf1sha256") => Ok(&rsa::OAEP_SHA256_MGF1SHA256),
+        (name, ..) => Err(Fault::unsupported(&format!("the key transport {name} with {digest} and {mask}"))),
+    }
+}
+
+fn ciphertext(of: &Element) -> Result<Vec<u8>, Fault> {
+    of.one(ENCRYPTION, "CipherData")?.one(ENCRYPTION, "CipherValue")?.bytes()
+}
+
+fn gcm<'a>(algorithm: &'static aead::Algorithm, key: &[u8], data: &'a mut [u8]) -> Option<&'a [u8]> {
+    let (nonce, rest) = data.split_first_chunk_mut::<{ aead::NONCE_LEN }>()?;
+    let key = aead::LessSafeKey::new(aead::UnboundKey::new(algorithm, key).ok()?);
+    Some(key.open_in_place(aead::Nonce::assume_unique_for_key(*nonce), aead::Aad::empty(), rest).ok()?)
+}
+
+fn cbc<'a>(algorithm: &'static cipher::Algorithm, key: &[u8], data: &'a mut [u8]) -> Option<&'a [u8]> {
+    let (vector, rest) = data.split_first_chunk_mut::<BLOCK>()?;
+    let key = DecryptingKey::cbc(UnboundCipherKey::new(algorithm, key).ok()?).ok()?;
+    let padded = key.decrypt(rest, DecryptionContext::Iv128((*vector).into())).ok()?;
+    // Only the last byte of the padding means anything: its length.
+    let padding = Some(usize::from(*padded.last()?)).filter(|length| (1..=BLOCK).contains(length))?;
+    padded.get(..padded.len().checked_sub(padding)?)
+}
+
+/// What an `EncryptedAssertion` or `EncryptedID` holds. `is_signed` says whether a verified signature covers the ciphertext.
+pub(crate) fn decrypt(holder: &Element, keys: &KeyPairs, is_signed: bool) -> Result<Element, Fault> {
+    let data = holder.one(ENCRYPTION, "EncryptedData")?;
+    let method = data.one(ENCRYPTION, "EncryptionMethod")?.value("Algorithm");
+    match method {
+        AES128_GCM | AES256_GCM => {}
+        AES128_CBC | AES256_CBC if is_signed => {}
+        AES128_CBC | AES256_CBC => return Err(Fault::UnsignedCbc),
+        other => return Err(Fault::unsupported(&format!("the cipher {other}"))),
+    }
+    // The wrapped key stands in the data's `KeyInfo`, or beside the data.
+    let places = data.optional(SIGNATURE, "KeyInfo")?.into_iter().chain([holder]);
+    let wrapped: Vec<&Element> = places.flat_map(|place| place.all(ENCRYPTION, "EncryptedKey")).collect();
+    if wrapped.len() > MAX_WRAPPED {
+        return Err(Fault::TooLarge("2 encrypted keys"));
+    }
+    for one in wrapped {
+        let Some(key) = keys.unwrap_key(wrapping(one)?, &ciphertext(one)?) else { continue };
+        let mut bytes = ciphertext(data)?;
+        let plain = match method {
+            AES128_GCM => gcm(&aead::AES_128_GCM, &key, &mut bytes),
+            AES256_GCM => gcm(&aead::AES_256_GCM, &key, &mut bytes),
+            AES128_CBC => cbc(&cipher::AES_128, &key, &mut bytes),
+            _ => cbc(&cipher::AES_256, &key, &mut bytes),
+        };
+        return xml::parse(plain.ok_or(Fault::Decryption)?, holder.scope.clone());
+    }
+    Err(Fault::Decryption)
+}

@@ -1,0 +1,176 @@
+//! An identity provider, as its metadata describe it.
+
+use std::collections::BTreeMap;
+
+use regex::RegexBuilder;
+use url::Url;
+
+use crate::fault::{Fault, quoted};
+use crate::names::{ASSERTION, ENTITY_ATTRIBUTES, METADATA, PROTOCOL, REDIRECT, SHIBBOLETH, SIGNATURE, UI, XML};
+use crate::xml::Element;
+use crate::{certificate, instant};
+
+/// The entity attributes whose values are categories: what it is, what it supports, what it is certified for.
+const CATEGORIES: [&str; 3] = [
+    "http://macedir.org/entity-category",
+    "http://macedir.org/entity-category-support",
+    "urn:oasis:names:tc:SAML:attribute:assurance-certification",
+];
+/// Bytes of an entity id (SAML Metadata §2.2.1).
+const MAX_ID: usize = 1024;
+/// Each is tried on what strangers post.
+const MAX_CERTIFICATES: usize = 8;
+/// Bytes of all that is kept of one.
+const MAX_KEPT: usize = 64 * 1024;
+/// Bytes of a compiled pattern of scopes.
+const MAX_PATTERN: usize = 256 * 1024;
+
+/// See the module. Addresses are those for redirects; those that it does not have are empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Institute {
+    /// Its entity id.
+    pub entity_id: String,
+    /// What it is called, by language.
+    pub names: BTreeMap<String, String>,
+    /// Further words by which people look for it.
+    pub keywords: String,
+    /// Those of its signing keys, in DER.
+    pub certificates: Vec<Vec<u8>>,
+    /// Where people sign in.
+    pub sign_in_url: String,
+    /// Where it takes requests to log out.
+    pub logout_url: String,
+    /// Where it takes the answers to its own, if that is elsewhere.
+    pub logout_response_url: String,
+    /// The domains for which it may speak. A pattern stands between slashes.
+    pub scopes: Vec<String>,
+    /// Its entity categories and certifications.
+    pub categories: Vec<String>,
+    /// When its description ends, apart from the document around it.
+    pub valid_until: Option<u64>,
+}
+
+/// Why an identity provider can't be used.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("{entity_id}: {why}")]
+pub struct Unusable {
+    /// Which one.
+    pub entity_id: String,
+    /// In words.
+    pub why: String,
+}
+
+fn extensions<'a>(of: &'a Element, namespace: &'static str, name: &'static str) -> impl Iterator<Item = &'a Element> {
+    of.all(METADATA, "Extensions").flat_map(move |extensions| extensions.all(namespace, name))
+}
+
+fn by_language<'a>(names: impl Iterator<Item = &'a Element>) -> BTreeMap<String, String> {
+    let named = |name: &Element| {
+        let language = name.attribute_in(XML, "lang").unwrap_or("en").to_ascii_lowercase();
+        (language, quoted(&name.text().split_whitespace().collect::<Vec<_>>().join(" ")))
+    };
+    names.map(named).filter(|(_, name)| !name.is_empty()).collect()
+}
+
+/// Browsers are sent there, so it is https and nothing else.
+fn address(service: Option<&Element>, attribute: &str) -> String {
+    let url = service.map_or("", |service| service.value(attribute).trim());
+    let is_fit = url.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'#') && url.starts_with("https://");
+    if is_fit && Url::parse(url).is_ok() { url.to_owned() } else { String::new() }
+}
+
+fn certificates(role: &Element) -> Vec<Vec<u8>> {
+    let signing = role.all(METADATA, "KeyDescriptor").filter(|key| key.value("use") != "encryption");
+    let data = signing.flat_map(|key| key.all(SIGNATURE, "KeyInfo")).flat_map(|info| info.all(SIGNATURE, "X509Data"));
+    let all = data.flat_map(|data| data.all(SIGNATURE, "X509Certificate")).filter_map(|one| one.bytes().ok());
+    let mut all: Vec<_> = all.filter(|der| certificate::public_key(der).is_some()).collect();
+    all.sort();
+    all.dedup();
+    all
+}
+
+fn scope(element: &Element) -> String {
+    if ["true", "1"].contains(&element.value("regexp")) { format!("/{}/", element.text()) } else { element.text() }
+}
+
+impl Institute {
+    /// From an `EntityDescriptor` within groups that end at `limit`; `None`: it is no identity provider of SAML 2.
+    pub(crate) fn of(entity: &Element, limit: Option<u64>, now: u64) -> Option<Result<Self, Unusable>> {
+        let speaks =
+            |role: &&Element| role.value("protocolSupportEnumeration").split_whitespace().any(|one| one == PROTOCOL);
+        let role = entity.all(METADATA, "IDPSSODescriptor").find(speaks)?;
+        let read = Self::read(entity, role, limit).map_err(|fault| fault.to_string());
+        let checked = read.and_then(|institute| institute.lack(now).map_or(Ok(institute), |why| Err(why.to_owned())));
+        Some(checked.map_err(|why| Unusable { entity_id: quoted(entity.value("entityID")), why }))
+    }
+
+    fn read(entity: &Element, role: &Element, limit: Option<u64>) -> Result<Self, Fault> {
+        let service = |name| role.all(METADATA, name).find(|service| service.value("Binding") == REDIRECT);
+        let shown = |name| extensions(role, UI, "UIInfo").flat_map(move |info| info.all(UI, name));
+        let mut names = by_language(shown("DisplayName"));
+        if names.is_empty() {
+            names = by_language(
+                entity.all(METADATA, "Organization").flat_map(|one| one.all(METADATA, "OrganizationDisplayName")),
+            );
+        }
+        let attributes =
+            extensions(entity, ENTITY_ATTRIBUTES, "EntityAttributes").flat_map(|all| all.all(ASSERTION, "Attribute"));
+        let categories = attributes
+            .filter(|one| CATEGORIES.contains(&one.value("Name")))
+            .flat_map(|one| one.all(ASSERTION, "AttributeValue"));
+        let ends = [limit, instant::of(entity, "validUntil")?, instant::of(role, "validUntil")?];
+        Ok(Self {
+            entity_id: entity.value("entityID").trim().to_owned(),
+            names,
+            keywords: shown("Keywords").map(Element::text).collect::<Vec<_>>().join(" "),
+            certificates: certificates(role),
+            sign_in_url: address(service("SingleSignOnService"), "Location"),
+            logout_url: address(service("SingleLogoutService"), "Location"),
+            logout_response_url: address(service("SingleLogoutService"), "ResponseLocation"),
+            scopes: [entity, role].into_iter().flat_map(|of| extensions(of, SHIBBOLETH, "Scope")).map(scope).collect(),
+            categories: categories.map(Element::text).collect(),
+            valid_until: ends.into_iter().flatten().min(),
+        })
+    }
+
+    fn lack(&self, now: u64) -> Option<&'static str> {
+        let faults = [
+            (
+                !(1..=MAX_ID).contains(&self.entity_id.len()) || self.entity_id.contains(char::is_control),
+                "its entity id is no URI of at most 1024 bytes",
+            ),
+            (self.valid_until.is_some_and(|end| end <= now), "its validUntil has passed"),
+            (self.certificates.is_empty(), "it has no signing certificate"),
+            (self.certificates.len() > MAX_CERTIFICATES, "it has more than 8 signing certificates"),
+            (self.sign_in_url.is_empty(), "it has no https address for sign-in by HTTP-Redirect"),
+            (self.size() > MAX_KEPT, "its names, keys and scopes have more than 64 KiB"),
+        ];
+        faults.into_iter().find_map(|(applies, why)| applies.then_some(why))
+    }
+
+    /// About the bytes that it takes to keep it.
+    #[must_use]
+    pub fn size(&self) -> usize {
+        let single = [&self.entity_id, &self.keywords, &self.sign_in_url, &self.logout_url, &self.logout_response_url];
+        let texts = single
+            .into_iter()
+            .chain(self.names.keys())
+            .chain(self.names.values())
+            .chain(&self.scopes)
+            .chain(&self.categories);
+        texts.map(String::len).chain(self.certificates.iter().map(Vec::len)).map(|bytes| bytes + 4).sum()
+    }
+
+    /// Whether it may speak for the domain behind the `@` of a value.
+    #[must_use]
+    pub fn speaks_for(&self, value: &str) -> bool {
+        let Some((_, domain)) = value.split_once('@').filter(|(_, domain)| !domain.contains('@')) else { return false };
+        self.scopes.iter().any(|scope| match scope.strip_prefix('/').and_then(|rest| rest.strip_suffix('/')) {
+            Some(pattern) => {
+                let whole = RegexBuilder::new(&format!("^(?:{pattern})$")).size_limit(MAX_PATTERN).build();
+                whole.is_ok_and(|whole| whole.is_match(domain))
+            }
+            None => scope.eq_ignore_ascii_case(domain),
+        })
+    }
+}

@@ -1,0 +1,33 @@
+//! SAML 2.0 on the wire: messages, metadata, and the parts of XML Signature and XML Encryption that SAML needs.
+//!
+//! A document is parsed once, and the element whose signature is verified is the element that is read. No reference is ever
+//! resolved: a signature counts only for its parent. `docs/adr/0053-saml-verifier.md` says why this is no library's work.
+//!
+//! The crate knows nothing of accounts, reads no clock, and opens no file or connection. Times are seconds since 1970.
+
+mod assertion;
+pub mod attribute;
+mod binding;
+pub mod certificate;
+mod encryption;
+mod fault;
+mod instant;
+mod institute;
+mod key_pair;
+mod logout;
+pub mod metadata;
+mod name_id;
+mod names;
+mod response;
+mod service_provider;
+mod signature;
+mod xml;
+
+pub use assertion::Assertion;
+pub use binding::{MAX_MESSAGE, Received};
+pub use fault::Fault;
+pub use institute::{Institute, Unusable};
+pub use key_pair::{KeyPairs, UnusableKey};
+pub use logout::LogoutRequest;
+pub use name_id::NameId;
+pub use service_provider::{AuthnRequest, ServiceProvider};

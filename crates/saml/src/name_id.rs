@@ -1,0 +1,58 @@
+//! What an institute calls somebody towards us (SAML Core §2.2.3).
+
+use serde::{Deserialize, Serialize};
+
+use crate::encryption::decrypt;
+use crate::fault::Fault;
+use crate::key_pair::KeyPairs;
+use crate::names::ASSERTION;
+use crate::xml::{Element, Tag};
+
+/// Bytes of each part, and of a session's index: they are kept with sessions.
+pub(crate) const MAX_PART: usize = 1024;
+
+/// A `NameID`. Parts that it does not have are empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NameId {
+    /// The name.
+    pub value: String,
+    /// What kind of name it is.
+    pub format: String,
+    /// Who gave it.
+    pub name_qualifier: String,
+    /// For whom.
+    pub sp_name_qualifier: String,
+}
+
+impl NameId {
+    /// The format of a name that stays the same, and is never given to somebody else.
+    pub const PERSISTENT: &'static str = "urn:oasis:names:tc:SAML:2.0:nameid-format:persistent";
+    /// The format of one that is new at each sign-in.
+    pub const TRANSIENT: &'static str = "urn:oasis:names:tc:SAML:2.0:nameid-format:transient";
+
+    /// The one in an element whose signature is verified, plain or encrypted.
+    pub(crate) fn within(holder: &Element, keys: &KeyPairs) -> Result<Option<Self>, Fault> {
+        let decrypted =
+            holder.optional(ASSERTION, "EncryptedID")?.map(|sealed| decrypt(sealed, keys, true)).transpose()?;
+        let element = match (holder.optional(ASSERTION, "NameID")?, &decrypted) {
+            (None, None) => return Ok(None),
+            (Some(element), None) | (None, Some(element)) if element.is(ASSERTION, "NameID") => element,
+            _ => return Err(Fault::NotOne("NameID")),
+        };
+        let [format, name_qualifier, sp_name_qualifier] =
+            ["Format", "NameQualifier", "SPNameQualifier"].map(|name| element.value(name).to_owned());
+        let value = element.text();
+        if [&value, &format, &name_qualifier, &sp_name_qualifier].iter().any(|part| part.len() > MAX_PART) {
+            return Err(Fault::TooLarge("1024 bytes of a NameID"));
+        }
+        Ok((!value.is_empty()).then_some(Self { value, format, name_qualifier, sp_name_qualifier }))
+    }
+
+    pub(crate) fn tag(&self) -> Tag {
+        Tag::new("saml:NameID")
+            .with("Format", &self.format)
+            .with("NameQualifier", &self.name_qualifier)
+            .with("SPNameQualifier", &self.sp_name_qualifier)
+            .text(&self.value)
+    }
+}

@@ -1,0 +1,117 @@
+//! XML Signature, as far as SAML allows it (SAML Core §5.4): enveloped, with one reference, to the element that holds it.
+//!
+//! `KeyInfo` is never read. Keys come from metadata or settings.
+
+use aws_lc_rs::digest::{self, Context};
+use aws_lc_rs::signature::{self, VerificationAlgorithm};
+
+use crate::certificate::any_signed;
+use crate::fault::Fault;
+use crate::names::SIGNATURE;
+use crate::xml::{Canonical, Element, Prefixes};
+
+pub(crate) const RSA_SHA256: &str = "http://www.w3.org/2001/04/xmldsig-more#rsa-sha256";
+const ENVELOPED: &str = "http://www.w3.org/2000/09/xmldsig#enveloped-signature";
+const EXCLUSIVE: &str = "http://www.w3.org/2001/10/xml-exc-c14n#";
+/// A reference within a document leaves comments out, so this gives the same bytes.
+const EXCLUSIVE_WITH_COMMENTS: &str = "http://www.w3.org/2001/10/xml-exc-c14n#WithComments";
+/// Several federations sign their `SignedInfo` so.
+const INCLUSIVE: &str = "http://www.w3.org/TR/2001/REC-xml-c14n-20010315";
+const MAX_PREFIXES: usize = 32;
+
+/// Neither SHA-1 nor HMAC is among them.
+pub(crate) fn algorithm(name: &str) -> Result<&'static dyn VerificationAlgorithm, Fault> {
+    Ok(match name.strip_prefix("http://www.w3.org/2001/04/xmldsig-more#") {
+        Some("rsa-sha256") => &signature::RSA_PKCS1_2048_8192_SHA256,
+        Some("rsa-sha384") => &signature::RSA_PKCS1_2048_8192_SHA384,
+        Some("rsa-sha512") => &signature::RSA_PKCS1_2048_8192_SHA512,
+        Some("ecdsa-sha256") => &signature::ECDSA_P256_SHA256_FIXED,
+        Some("ecdsa-sha384") => &signature::ECDSA_P384_SHA384_FIXED,
+        _ => return Err(Fault::unsupported(&format!("the signature algorithm {name}"))),
+    })
+}
+
+fn digest_algorithm(name: &str) -> Result<&'static digest::Algorithm, Fault> {
+    match name {
+        "http://www.w3.org/2001/04/xmlenc#sha256" => Ok(&digest::SHA256),
+        "http://www.w3.org/2001/04/xmldsig-more#sha384" => Ok(&digest::SHA384),
+        "http://www.w3.org/2001/04/xmlenc#sha512" => Ok(&digest::SHA512),
+        _ => Err(Fault::unsupported(&format!("the digest {name}"))),
+    }
+}
+
+/// Of an element that names exclusive canonicalization.
+fn prefixes(method: &Element) -> Result<Prefixes, Fault> {
+    let name = method.value("Algorithm");
+    if ![EXCLUSIVE, EXCLUSIVE_WITH_COMMENTS].contains(&name) {
+        return Err(Fault::unsupported(&format!("the transform {name}")));
+    }
+    let list = method.optional(EXCLUSIVE, "InclusiveNamespaces")?.map_or("", |list| list.value("PrefixList"));
+    if list.split_ascii_whitespace().count() > MAX_PREFIXES {
+        return Err(Fault::TooLarge("32 inclusive prefixes"));
+    }
+    let prefix = |word: &str| if word == "#default" { String::new() } else { word.to_owned() };
+    Ok(Prefixes::Listed(list.split_ascii_whitespace().map(prefix).collect()))
+}
+
+/// What a known key has said of an element: the digest of its canonical form.
+pub(crate) struct Promise {
+    pub(crate) prefixes: Prefixes,
+    algorithm: &'static digest::Algorithm,
+    digest: Vec<u8>,
+}
+
+impl Promise {
+    /// Verifies a `Signature` in `holder`, of which only the start tag need be known. With `is_document`, the reference may also
+    /// be the empty one.
+    pub(crate) fn of(
+        signature: &Element,
+        (holder, is_document): (&Element, bool),
+        certificates: &[Vec<u8>],
+    ) -> Result<Self, Fault> {
+        let info = signature.one(SIGNATURE, "SignedInfo")?;
+        let reference = info.one(SIGNATURE, "Reference")?;
+        let is_to_holder = match reference.attribute("URI") {
+            Some("") => is_document,
+            Some(uri) => uri.strip_prefix('#').is_some_and(|id| !id.is_empty() && id == holder.value("ID")),
+            None => false,
+        };
+        if !is_to_holder {
+            return Err(Fault::Reference);
+        }
+        let promise = match reference.one(SIGNATURE, "Transforms")?.children().collect::<Vec<_>>().as_slice() {
+            [first, second] if first.value("Algorithm") == ENVELOPED => Self {
+                prefixes: prefixes(second)?,
+                algorithm: digest_algorithm(reference.one(SIGNATURE, "DigestMethod")?.value("Algorithm"))?,
+                digest: reference.one(SIGNATURE, "DigestValue")?.bytes()?,
+            },
+            _ => return Err(Fault::unsupported("any transform but enveloped-signature and then xml-exc-c14n")),
+        };
+        let method = info.one(SIGNATURE, "CanonicalizationMethod")?;
+        let of_info = if method.value("Algorithm") == INCLUSIVE { Prefixes::All } else { prefixes(method)? };
+        let algorithm = algorithm(info.one(SIGNATURE, "SignatureMethod")?.value("Algorithm"))?;
+        let mut signed = String::new();
+        Canonical::new(&of_info, |piece| signed.push_str(piece)).tree(info, None);
+        let value = signature.one(SIGNATURE, "SignatureValue")?.bytes()?;
+        if any_signed(certificates, algorithm, signed.as_bytes(), &value) { Ok(promise) } else { Err(Fault::Signature) }
+    }
+
+    /// For the holder's canonical form without the signature.
+    pub(crate) fn hasher(&self) -> Context {
+        Context::new(self.algorithm)
+    }
+
+    /// Checks that what was hashed is what was signed.
+    pub(crate) fn check(&self, hashed: Context) -> Result<(), Fault> {
+        if hashed.finish().as_ref() == self.digest { Ok(()) } else { Err(Fault::Digest) }
+    }
+}
+
+/// Whether an element is signed. A signature that does not hold is a fault, whatever else signs the element.
+pub(crate) fn is_signed(element: &Element, certificates: &[Vec<u8>]) -> Result<bool, Fault> {
+    let Some(signature) = element.optional(SIGNATURE, "Signature")? else { return Ok(false) };
+    let promise = Promise::of(signature, (element, false), certificates)?;
+    let mut hasher = promise.hasher();
+    Canonical::new(&promise.prefixes, |piece| hasher.update(piece.as_bytes())).tree(element, Some(signature));
+    promise.check(hasher).map(|()| true)
+}

@@ -1,0 +1,225 @@
+//! Reads XML in UTF-8 piece by piece, within limits.
+
+use std::borrow::Cow;
+use std::io::{BufRead, Take};
+use std::sync::Arc;
+
+use quick_xml::escape::unescape;
+use quick_xml::events::{BytesStart, Event};
+
+use super::element::{Element, Name, Node};
+use super::scope::Scope;
+use crate::fault::{Fault, quoted};
+use crate::names::XML;
+
+const MAX_DEPTH: usize = 64;
+const MAX_ATTRIBUTES: usize = 64;
+/// Namespaces that hold at one element. A federation declares all of its members' at the top.
+const MAX_NAMESPACES: usize = 128;
+const TOO_MANY: Fault = Fault::TooLarge("64 attributes and 128 namespaces of an element");
+/// Bytes of a namespace: the canonical form may repeat it at each element.
+const MAX_NAMESPACE: usize = 256;
+/// Bytes of an element that is read whole, and of any other piece. Institutes put their logos into their metadata.
+const MAX_PIECE: u64 = 4 * 1024 * 1024;
+/// Elements and texts in an element that is read whole.
+const MAX_NODES: usize = 20_000;
+
+/// A piece of a document.
+pub(crate) enum Token {
+    /// A start tag, as an element with nothing in it yet.
+    Start(Element),
+    Text(String),
+    /// A processing instruction, in its canonical form.
+    Instruction(String),
+    /// The end of the element that began last.
+    End,
+}
+
+/// See the module.
+pub(crate) struct Reader<R> {
+    inner: quick_xml::Reader<Take<R>>,
+    buffer: Vec<u8>,
+    /// What holds outside the document.
+    outer: Scope,
+    /// What holds at each open element.
+    scopes: Vec<Scope>,
+}
+
+fn malformed(why: impl std::fmt::Display) -> Fault {
+    Fault::Xml(quoted(&why.to_string()))
+}
+
+/// With line ends as XML 1.0 §2.11 has them.
+fn decoded(bytes: &[u8]) -> Result<Cow<'_, str>, Fault> {
+    let text = str::from_utf8(bytes).map_err(|_| malformed("it is not in UTF-8"))?;
+    if bytes.iter().any(|byte| *byte < b' ' && !b"\t\n\r".contains(byte)) {
+        return Err(malformed("it has control characters, or is not in UTF-8"));
+    }
+    Ok(if text.contains('\r') { text.replace("\r\n", "\n").replace('\r', "\n").into() } else { text.into() })
+}
+
+/// `default` says whether a name without a prefix is in the default namespace: those of attributes are not.
+fn resolved(scope: &Scope, written: &str, default: bool) -> Result<Name, Fault> {
+    let (prefix, local) = written.split_once(':').unwrap_or(("", written));
+    let is_letter = |c: char| c.is_alphanumeric() || "-._".contains(c);
+    if local.is_empty() || written.starts_with(':') || !local.chars().chain(prefix.chars()).all(is_letter) {
+        return Err(malformed(format_args!("{written} is no name")));
+    }
+    let (prefix, namespace) = match scope.get(prefix) {
+        Some((known, namespace)) if default || !prefix.is_empty() => (Arc::clone(known), Arc::clone(namespace)),
+        _ if prefix.is_empty() => (Arc::default(), Arc::default()),
+        _ if prefix == "xml" => (prefix.into(), XML.into()),
+        _ => return Err(malformed(format_args!("the prefix {prefix} is not declared"))),
+    };
+    Ok(Name { namespace, local: local.to_owned(), prefix })
+}
+
+fn element(start: &BytesStart<'_>, outer: Scope) -> Result<Element, Fault> {
+    let (mut plain, mut own) = (Vec::new(), Vec::new());
+    for (count, attribute) in start.attributes().enumerate() {
+        if count == MAX_ATTRIBUTES + MAX_NAMESPACES {
+            return Err(TOO_MANY);
+        }
+        let attribute = attribute.map_err(malformed)?;
+        let name = decoded(attribute.key.0)?;
+        // XML 1.0 §3.3.3: blanks are normalised before references are replaced.
+        let value = unescape(&decoded(&attribute.value)?.replace(['\t', '\n'], " ")).map_err(malformed)?.into_owned();
+        match if name == "xmlns" { Some("") } else { name.strip_prefix("xmlns:") } {
+            Some("xml") if value == XML => {}
+            Some(prefix) if prefix == "xml" || (name != "xmlns" && (prefix.is_empty() || value.is_empty())) => {
+                return Err(malformed(format_args!("{name} can't be declared so")));
+            }
+            Some(_) if value.len() > MAX_NAMESPACE => return Err(Fault::TooLarge("256 bytes of a namespace")),
+            Some(prefix) if outer.get(prefix).is_some_and(|(_, known)| **known == value) => {}
+            Some(prefix) => own.push((prefix.into(), value.into())),
+            None => plain.push((name, value)),
+        }
+    }
+    if plain.len() > MAX_ATTRIBUTES || (!own.is_empty() && own.len() + outer.all().count() > MAX_NAMESPACES) {
+        return Err(TOO_MANY);
+    }
+    let (declares, scope) = (own.len(), outer.with(own));
+    let named = plain.into_iter().map(|(name, value)| Ok((resolved(&scope, &name, false)?, value)));
+    let mut attributes = named.collect::<Result<Vec<_>, Fault>>()?;
+    attributes.sort();
+    let is_twice =
+        |pair: &[(Name, String)]| matches!(pair, [(a, _), (b, _)] if a.local == b.local && a.namespace == b.namespace);
+    if attributes.windows(2).any(is_twice) {
+        return Err(malformed("an attribute stands twice"));
+    }
+    let name = resolved(&scope, &decoded(start.name().0)?, true)?;
+    Ok(Element { name, scope, declares, attributes, nodes: Vec::new() })
+}
+
+impl<R: BufRead> Reader<R> {
+    /// `outer` is what holds where a decrypted element stood; for a document it is empty.
+    pub(crate) fn new(input: R, outer: Scope) -> Self {
+        let mut inner = quick_xml::Reader::from_reader(input.take(MAX_PIECE));
+        inner.config_mut().expand_empty_elements = true;
+        Self { inner, buffer: Vec::new(), outer, scopes: Vec::new() }
+    }
+
+    /// `None`: the input has ended.
+    fn token(&mut self) -> Result<Option<Token>, Fault> {
+        loop {
+            self.buffer.clear();
+            let event = self.inner.read_event_into(&mut self.buffer);
+            if self.inner.get_ref().limit() == 0 {
+                return Err(Fault::TooLarge("4 MiB of one entity"));
+            }
+            return Ok(Some(match event.map_err(malformed)? {
+                Event::Start(_) if self.scopes.len() == MAX_DEPTH => {
+                    return Err(Fault::TooLarge("64 levels of elements"));
+                }
+                Event::Start(start) => {
+                    let element = element(&start, self.scopes.last().unwrap_or(&self.outer).clone())?;
+                    self.scopes.push(element.scope.clone());
+                    Token::Start(element)
+                }
+                Event::End(_) => {
+                    self.scopes.pop();
+                    Token::End
+                }
+                Event::Text(text) => Token::Text(decoded(&text)?.into_owned()),
+                Event::CData(text) => Token::Text(decoded(&text)?.into_owned()),
+                Event::GeneralRef(name) => {
+                    Token::Text(unescape(&format!("&{};", decoded(&name)?)).map_err(malformed)?.into_owned())
+                }
+                Event::PI(instruction) => {
+                    let (target, data) = (decoded(instruction.target())?, decoded(instruction.content())?);
+                    let data = data.trim_start_matches([' ', '\t', '\n']);
+                    Token::Instruction(format!("<?{target}{}{data}?>", if data.is_empty() { "" } else { " " }))
+                }
+                Event::DocType(_) => return Err(Fault::Doctype),
+                Event::Eof => return Ok(None),
+                // The declaration's encoding is not looked at: what is not UTF-8 is refused anyway.
+                Event::Comment(_) | Event::Decl(_) => continue,
+                Event::Empty(_) => return Err(malformed("an empty element was not expanded")),
+            }));
+        }
+    }
+
+    /// The next start tag outside all elements.
+    fn outermost(&mut self) -> Result<Option<Element>, Fault> {
+        loop {
+            match self.token()? {
+                None => return Ok(None),
+                Some(Token::Start(element)) => return Ok(Some(element)),
+                Some(Token::Instruction(_)) => {}
+                Some(Token::Text(text)) if text.trim_ascii().is_empty() => {}
+                Some(_) => return Err(malformed("there is text outside its elements")),
+            }
+        }
+    }
+
+    /// The start tag of the document's element.
+    pub(crate) fn root(&mut self) -> Result<Element, Fault> {
+        self.outermost()?.ok_or_else(|| malformed("it is empty"))
+    }
+
+    /// Checks that nothing follows the document's element.
+    pub(crate) fn finish(mut self) -> Result<(), Fault> {
+        self.outermost()?.map_or(Ok(()), |_| Err(malformed("it has more than one outermost element")))
+    }
+
+    fn inner_token(&mut self) -> Result<Token, Fault> {
+        self.token()?.ok_or_else(|| malformed("it ends too early"))
+    }
+
+    /// The next piece within an element. What came before no longer counts against the limit of bytes.
+    pub(crate) fn next(&mut self) -> Result<Token, Fault> {
+        self.inner.get_mut().set_limit(MAX_PIECE);
+        self.inner_token()
+    }
+
+    /// Reads the rest of the element whose start tag came last.
+    pub(crate) fn whole(&mut self, mut current: Element) -> Result<Element, Fault> {
+        let mut parents = Vec::new();
+        for _ in 0..MAX_NODES {
+            match self.inner_token()? {
+                Token::Start(child) => parents.push(std::mem::replace(&mut current, child)),
+                Token::Text(text) => match current.nodes.last_mut() {
+                    Some(Node::Text(before)) => before.push_str(&text),
+                    _ => current.nodes.push(Node::Text(text)),
+                },
+                Token::Instruction(text) => current.nodes.push(Node::Instruction(text)),
+                Token::End => match parents.pop() {
+                    Some(parent) => {
+                        let child = std::mem::replace(&mut current, parent);
+                        current.nodes.push(Node::Element(child));
+                    }
+                    None => return Ok(current),
+                },
+            }
+        }
+        Err(Fault::TooLarge("20,000 tags and texts in a message or an entity"))
+    }
+}
+
+/// A whole document. See [`Reader::new`] for `outer`.
+pub(crate) fn parse(bytes: &[u8], outer: Scope) -> Result<Element, Fault> {
+    let mut reader = Reader::new(bytes, outer);
+    let root = reader.root()?;
+    let root = reader.whole(root)?;
+    reader.finish().map(|()| root)
+}

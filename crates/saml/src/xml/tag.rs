@@ -1,0 +1,62 @@
+//! Writes our own documents. Values and texts are always escaped.
+
+use std::fmt::{self, Write as _};
+
+use super::canonical::escape;
+
+/// An element that is being put together.
+#[derive(Clone, Debug)]
+#[must_use]
+pub(crate) struct Tag {
+    name: &'static str,
+    attributes: String,
+    content: String,
+}
+
+/// XML 1.0 has no way to write the others.
+fn writable(text: &str) -> String {
+    text.chars().filter(|c| (*c >= ' ' && !matches!(c, '\u{fffe}' | '\u{ffff}')) || "\t\n\r".contains(*c)).collect()
+}
+
+impl Tag {
+    pub(crate) const fn new(name: &'static str) -> Self {
+        Self { name, attributes: String::new(), content: String::new() }
+    }
+
+    /// With an attribute, unless its value is empty.
+    pub(crate) fn with(mut self, name: &'static str, value: &str) -> Self {
+        if !value.is_empty() {
+            let _ = write!(self.attributes, " {name}=\"");
+            escape(&writable(value), true, &mut |piece| self.attributes.push_str(piece));
+            self.attributes.push('"');
+        }
+        self
+    }
+
+    pub(crate) fn text(mut self, text: &str) -> Self {
+        escape(&writable(text), false, &mut |piece| self.content.push_str(piece));
+        self
+    }
+
+    pub(crate) fn child(self, child: Self) -> Self {
+        self.children([child])
+    }
+
+    pub(crate) fn children(mut self, children: impl IntoIterator<Item = Self>) -> Self {
+        for child in children {
+            let _ = write!(self.content, "{child}");
+        }
+        self
+    }
+}
+
+impl fmt::Display for Tag {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { name, attributes, content } = self;
+        if content.is_empty() {
+            write!(f, "<{name}{attributes}/>")
+        } else {
+            write!(f, "<{name}{attributes}>{content}</{name}>")
+        }
+    }
+}
