@@ -3,7 +3,7 @@
 //!
 //! Protocols and pages read by [`see`](crate::access::see) instead; `scripts/arrows.py` watches that they don't use this module.
 
-use raft_store_core::{Abort, Tx};
+use raft_store_core::{Abort, Timestamp, Tx};
 use serde_json::Value;
 
 use crate::access::{Allowed, Caller};
@@ -88,4 +88,12 @@ pub fn as_manager(caller: &Caller, manager: &ManagerId) -> Caller {
 /// When storage fails.
 pub fn record(tx: &mut Tx<'_>, allowed: &Allowed<'_>, what: &str, object: &str, changes: Value) -> Result<(), Abort> {
     allowed.record(tx, what, object, changes)
+}
+
+/// Notes that what somebody has signed under this id was used, until it `ends`; `false`: it was before, at whichever replica.
+///
+/// # Errors
+/// When storage fails.
+pub fn use_once(tx: &mut Tx<'_>, realm: &RealmId, signer: &str, id: &str, ends: Timestamp) -> Result<bool, Abort> {
+    crate::client::used_assertion::note(tx, realm, signer, id, ends)
 }

@@ -142,6 +142,10 @@ tables! {
     165 SYNCHRONISATIONS: idm::Synchronisations => Passing,
     // Keyed hashes and masked ids. They outlive a person, so that a later import does not make them again.
     166 IMPORTS: imported::Imports => Nobody,
+    167 INSTITUTES: idm::Institutes => Nobody,
+    // Sealed, for five minutes at most.
+    168 POSTED_ANSWERS: idm::PostedAnswers => Passing,
+    169 INSTITUTE_NAMES: session::InstituteNames => Ending,
 }
 
 /// Indexes that came to tables with records.

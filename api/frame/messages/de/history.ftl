@@ -204,3 +204,4 @@ history-idm-sync = Das Verzeichnis { $text } wurde gelesen
 history-idm-groups-missing = { $text } nannte keine Gruppen von { $person }
 history-user-import = Ein Zugang von { $person } wurde vom früheren Server übernommen
 history-user-set-manager = { $person } wurde zur Identitätsquelle { $text } verschoben
+history-idm-ambiguous = { $text } sandte eine Kennung von { $person } neben der einer anderen Person; niemand wurde angemeldet

@@ -204,3 +204,4 @@ history-idm-sync = The directory { $text } was read
 history-idm-groups-missing = { $text } named no groups of { $person }
 history-user-import = Access of { $person } was taken over from the former server
 history-user-set-manager = { $person } was moved to the identity manager { $text }
+history-idm-ambiguous = { $text } sent an identifier of { $person } beside one of somebody else, and nobody was signed in

@@ -204,3 +204,4 @@ history-idm-sync = L’annuaire { $text } a été lu
 history-idm-groups-missing = { $text } n’a indiqué aucun groupe de { $person }
 history-user-import = Un accès de { $person } a été repris de l’ancien serveur
 history-user-set-manager = Le compte de { $person } a été déplacé vers la source d’identité { $text }
+history-idm-ambiguous = { $text } a envoyé un identifiant de { $person } avec celui d’une autre personne, et personne n’a été connecté

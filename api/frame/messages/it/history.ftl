@@ -204,3 +204,4 @@ history-idm-sync = La directory { $text } è stata letta
 history-idm-groups-missing = { $text } non ha indicato gruppi di { $person }
 history-user-import = Un accesso di { $person } è stato ripreso dal server precedente
 history-user-set-manager = L’account di { $person } è stato spostato nella fonte di identità { $text }
+history-idm-ambiguous = { $text } ha inviato un identificativo di { $person } insieme a quello di un’altra persona, e nessuno ha avuto accesso

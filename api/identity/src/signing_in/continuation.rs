@@ -51,6 +51,8 @@ pub enum Kind {
     Departure,
     /// Who somebody has proved to be at another provider, until they register or link that account.
     Arrival,
+    /// Where somebody goes who has signed out, once their institute has signed them out as well.
+    AfterLogout,
 }
 
 impl Kind {
@@ -69,6 +71,7 @@ impl Kind {
             Self::FirstFactor => b"first factor",
             Self::Departure => b"departure",
             Self::Arrival => b"arrival",
+            Self::AfterLogout => b"after logout",
         }
     }
 }
@@ -177,6 +180,7 @@ mod tests {
             Kind::FirstFactor,
             Kind::Departure,
             Kind::Arrival,
+            Kind::AfterLogout,
         ] {
             assert_eq!(opened(&world, kind, &text), None, "{kind:?}");
         }

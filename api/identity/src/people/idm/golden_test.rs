@@ -33,6 +33,7 @@ fn records_keep_their_bytes() {
         waiting: 12,
         notes: vec!["n".into()],
         more_notes: 14,
+        removed: 15,
     };
     let runs = Synchronisation {
         asked: 1,
@@ -46,7 +47,38 @@ fn records_keep_their_bytes() {
         server: "s".into(),
         certificate_ends_ms: 10,
         settings_revision: 11,
+        feeds: vec![Feed { url: "u".into(), institutes: 2, valid_until_ms: 3, fault: "f".into() }],
+        generation: 13,
     };
-    let all = [manager.encode_to_vec(), key.encode_to_vec(), runs.encode_to_vec()];
+    let institute = InstituteRecord {
+        entity_id: "e".into(),
+        names: [("en".to_owned(), "n".to_owned())].into(),
+        keywords: "k".into(),
+        certificates: vec![vec![4]],
+        sign_in_url: "i".into(),
+        logout_url: "o".into(),
+        logout_response_url: "r".into(),
+        scopes: vec!["s".into()],
+        categories: vec!["c".into()],
+        valid_until: Some(10),
+    };
+    let there = crate::session::InstituteSession {
+        manager: "m".into(),
+        institute: "e".into(),
+        name: "n".into(),
+        format: "f".into(),
+        name_qualifier: "q".into(),
+        sp_name_qualifier: "s".into(),
+        index: "i".into(),
+    };
+    let session = crate::session::Session { institute: Some(Box::new(there)), ..Default::default() };
+    let all = [
+        manager.encode_to_vec(),
+        key.encode_to_vec(),
+        runs.encode_to_vec(),
+        institute.encode_to_vec(),
+        session.encode_to_vec(),
+        PostedAnswer { sealed: vec![1], ends_ms: 2 }.encode_to_vec(),
+    ];
     compare("identity-managers.txt", &(all.map(|bytes| hex(&bytes)).join("\n") + "\n"));
 }

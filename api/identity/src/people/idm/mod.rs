@@ -3,6 +3,8 @@
 //! Here are their records, and what sessions and tokens rest on: whose a person is, and who has suspended them. What their settings
 //! mean is in `woad-directory`. Somebody without a [`Managed`](crate::user::Managed) belongs to the realm itself.
 
+mod institute;
+mod posted_answer;
 mod record;
 mod scim_key;
 mod synchronisation;
@@ -12,9 +14,11 @@ mod golden_test;
 
 use raft_store_core::{Abort, Level, Read, Stored};
 
+pub use institute::{InstituteRecord, Institutes};
+pub use posted_answer::{PostedAnswer, PostedAnswers};
 pub use record::{IdentityManager, IdentityManagers, ManagersOfRealm};
 pub use scim_key::{KeysOfManager, ScimKey, ScimKeys, key_counts, valid_key};
-pub use synchronisation::{Report, Synchronisation, Synchronisations};
+pub use synchronisation::{Feed, Report, Synchronisation, Synchronisations};
 
 use crate::ids::{ManagerId, RealmId};
 use crate::user::Users;

@@ -1,4 +1,4 @@
-//! The stored record of how the reading of a directory went.
+//! The stored record of how the reading of a directory, or of SAML metadata, went.
 
 use raft_store_core::{Level, Table, TableId};
 use schemars::JsonSchema;
@@ -7,7 +7,7 @@ use serde::Serialize;
 use crate::ids::{ManagerId, RealmId};
 use crate::tables;
 
-/// What one run found.
+/// What one run found. In a run over metadata, what is counted is institutes.
 #[derive(Clone, PartialEq, Eq, prost::Message, Serialize, JsonSchema)]
 pub struct Report {
     /// When it began, cluster time in ms.
@@ -52,6 +52,26 @@ pub struct Report {
     /// How many more there were.
     #[prost(uint64, tag = "14")]
     pub more_notes: u64,
+    /// Institutes that are no longer in the metadata.
+    #[prost(uint64, tag = "15")]
+    pub removed: u64,
+}
+
+/// How one source of SAML metadata stands.
+#[derive(Clone, PartialEq, Eq, prost::Message, Serialize, JsonSchema)]
+pub struct Feed {
+    /// Its address.
+    #[prost(string, tag = "1")]
+    pub url: String,
+    /// Institutes in the last good document; zero: there was none.
+    #[prost(uint64, tag = "2")]
+    pub institutes: u64,
+    /// When that document ends, in ms; zero: never.
+    #[prost(uint64, tag = "3")]
+    pub valid_until_ms: u64,
+    /// Why the last attempt failed; empty: it did not.
+    #[prost(string, tag = "4")]
+    pub fault: String,
 }
 
 /// How a directory's runs stand. All times are cluster time in ms; zero: never.
@@ -90,6 +110,13 @@ pub struct Synchronisation {
     /// The revision of the settings with which the last run was made that was no dry run.
     #[prost(uint64, tag = "11")]
     pub settings_revision: u64,
+    /// The sources of SAML metadata.
+    #[prost(message, repeated, tag = "12")]
+    pub feeds: Vec<Feed>,
+    /// Rises whenever institutes are written, so that nodes know when their lists are out of date.
+    #[prost(uint64, tag = "13")]
+    #[serde(skip)]
+    pub generation: u64,
 }
 
 /// By realm and identity manager.

@@ -178,7 +178,7 @@ shown! {
     Management { created_ms, }
     Session {
         created_ms, auth_time_ms, last_seen_ms, idle_end_ms, absolute_end_ms, amr = methods(amr), address, user_agent,
-        separate,
+        separate, institute = json!(institute.as_deref().map(|there| [&there.institute, &there.name])),
         - inherited_sid user born_revision
     }
     Evidence { method = methods(&[*method]), at_ms, }

@@ -6,12 +6,13 @@ use super::linked::unlink_identity;
 use super::lookup;
 use super::own_certificate::UnlinkOwnError;
 use super::parts::LinkedIdentity;
-use super::record::{User, Users};
+use super::record::Users;
 use crate::access::Caller;
 use crate::ids::{RealmId, UserId};
 use crate::{Decided, password, refuse};
 
-/// Unlinks an account at another provider, unless it is the only way to sign in.
+/// Unlinks an account at another provider, unless it is the only way to sign in. At an institute all its identifiers go: one that
+/// stayed would bring the others back.
 ///
 /// # Errors
 /// Inner: see [`UnlinkOwnError`]; nothing is written then.
@@ -22,11 +23,18 @@ pub fn unlink_own_login(
     login: &LinkedIdentity,
     caller: &Caller,
 ) -> Decided<Stored<Users>, UnlinkOwnError> {
-    let stored = lookup::get(tx, realm, id)?;
-    let has_another =
-        |row: &User| !row.certificates.is_empty() || row.linked.iter().any(|one| one.identity() != login.identity());
-    if !stored.is_some_and(|stored| has_another(&stored.row)) && password::stored(tx, realm, id)?.is_none() {
+    let row = lookup::get(tx, realm, id)?.map(|stored| stored.row).unwrap_or_default();
+    let is_sibling = |one: &&LinkedIdentity| {
+        (one.kind, login.kind) == (LinkedIdentity::SAML, LinkedIdentity::SAML) && one.issuer == login.issuer
+    };
+    let others = || row.linked.iter().filter(|one| one.identity() != login.identity());
+    if row.certificates.is_empty() && others().all(|one| is_sibling(&one)) && password::stored(tx, realm, id)?.is_none()
+    {
         return refuse(UnlinkOwnError::LastWayIn);
+    }
+    // If this one is not theirs, nothing is committed.
+    for sibling in others().filter(is_sibling) {
+        let _ = unlink_identity(tx, realm, id, sibling, caller)?;
     }
     Ok(unlink_identity(tx, realm, id, login, caller)?.map(|done| done.map_err(UnlinkOwnError::from)))
 }

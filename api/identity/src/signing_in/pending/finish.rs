@@ -8,7 +8,7 @@ use crate::access::Caller;
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::signin::{self, NewSession, Progress};
-use crate::{Decided, refuse};
+use crate::{Decided, refuse, session};
 
 /// Begins the session if nothing is missing any more, and uses up the pending sign-in. Otherwise says what is missing, and
 /// writes nothing. The session rests on what was proved in all steps. `realm` must be read in the same transaction.
@@ -32,5 +32,8 @@ pub fn finish(
     }
     tx.delete::<PendingSignIns>(&(realm.key.clone(), *token))?;
     let signed_in = signin::resume(tx, realm, pending.user, (new, &pending.record.evidence), device, caller)?;
+    if let Some(there) = &pending.record.institute {
+        session::began_at(tx, &realm.key, &new.seed.hash, there)?;
+    }
     Ok(TxDecision::Commit(Ok(Progress::SignedIn(Box::new(signed_in)))))
 }

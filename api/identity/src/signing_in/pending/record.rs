@@ -5,7 +5,7 @@ use raft_store_core::{Abort, Level, Read, Table, TableId, Timestamp, Tx};
 use super::STEP_MS;
 use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
-use crate::session::{Amr, Evidence};
+use crate::session::{Amr, Evidence, InstituteSession};
 use crate::tables;
 
 /// A pending sign-in's record. It is never changed: each step replaces it by one under another token, so that its revision
@@ -33,6 +33,9 @@ pub struct PendingSignIn {
     /// Whether the person has [opened the link in a mail](super::open_mail).
     #[prost(bool, tag = "7")]
     pub mail_opened: bool,
+    /// The session at the institute where the person signed in, if they did.
+    #[prost(message, optional, boxed, tag = "8")]
+    pub institute: Option<Box<InstituteSession>>,
 }
 
 /// What a sign-in is to end with.

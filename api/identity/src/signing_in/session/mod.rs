@@ -5,6 +5,7 @@
 
 mod acr;
 mod end;
+mod institute;
 mod list;
 mod live;
 mod record;
@@ -17,6 +18,8 @@ mod tests;
 
 pub use acr::Acr;
 pub use end::{NoSuchSession, end, end_all_access, sign_out};
+pub(crate) use institute::InstituteNames;
+pub use institute::{InstituteSession, began_at, end_from_institute};
 pub use list::SessionId;
 pub(crate) use list::list;
 pub use live::{LiveSession, NoSession, live, touch, touch_is_due};

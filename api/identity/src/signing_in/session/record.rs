@@ -2,6 +2,7 @@
 
 use raft_store_core::{Abort, Index, IndexId, Set, SetId, Table, TableId, Through, Timestamp};
 
+use super::institute::InstituteSession;
 use super::list::SessionId;
 use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
@@ -138,6 +139,9 @@ pub struct Session {
     /// The `sid` of the session that it took the place of, when its person signed in again; empty: it is its own public name.
     #[prost(string, tag = "12")]
     pub inherited_sid: String,
+    /// The session at the institute where its person signed in, if they did.
+    #[prost(message, optional, boxed, tag = "13")]
+    pub institute: Option<Box<InstituteSession>>,
 }
 
 impl Session {

@@ -41,10 +41,12 @@ pub(crate) fn begin(
     earlier: &[Evidence],
 ) -> Result<LiveSession, Abort> {
     let now = tx.now();
-    let mut inherited_sid = String::new();
+    let (mut inherited_sid, mut institute) = (String::new(), None);
     if let Some(old) = old {
         match live(tx, &realm.key, old)? {
-            Ok(before) if before.user().key == user.key => inherited_sid = before.sid(),
+            Ok(before) if before.user().key == user.key => {
+                (inherited_sid, institute) = (before.sid(), before.record().institute.clone());
+            }
             Ok(before) => backchannel::end(tx, &before.user().key, |sid| sid == before.sid())?,
             Err(_) => {}
         }
@@ -64,10 +66,12 @@ pub(crate) fn begin(
         address: seed.address.map(|address| address.to_string()).unwrap_or_default(),
         user_agent: printable(&seed.user_agent),
         inherited_sid,
+        institute,
         ..Session::default()
     };
     let fresh = seed.amr.iter().map(|amr| Evidence::new(*amr, now));
     row.rest_on(earlier.iter().copied().chain(fresh).collect());
+    super::institute::remember(tx, &realm.key, &row)?;
     // The table has no unique index, so there is nothing that could be taken.
     let _ = tx.put::<Sessions>((realm.key.clone(), seed.hash), row.clone())?;
     LiveSession::new(seed.hash, row, user)

@@ -24,6 +24,7 @@ fn bytes_of_each_record() {
         user_agent: "Browser/1".into(),
         separate: vec![Evidence { method: 1, at_ms: 7 }],
         inherited_sid: "before".into(),
+        institute: None,
     };
     let attempt = LoginAttempt { count: 1, fresh: 2, next_ms: 3, counted_ms: 4, expires_ms: 5, reported: true };
     let link =
