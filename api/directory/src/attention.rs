@@ -3,9 +3,11 @@
 use raft_store_core::{Abort, Read};
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_fields::idm;
+use woad_fields::idm::{self, Kind};
+use woad_identity::idm::Feed;
 
 use crate::check::{certificate_ends, day_ends};
+use crate::saml::institutes;
 use crate::source::Source;
 use crate::{keys, runs};
 
@@ -40,6 +42,8 @@ pub enum Attention {
     },
     /// The directory could not be read.
     SyncFailed,
+    /// A source of SAML metadata gave none that count; its last ones go on until they end.
+    MetadataFailed,
 }
 
 /// All that there is of one manager; nothing while it is not enabled.
@@ -52,7 +56,14 @@ pub fn attention(read: &impl Read, source: &Source) -> Result<Vec<Attention>, Ab
     }
     let (state, keys) = (runs::state(read, source)?, keys::list(read, source)?);
     let soon = |ends_ms: &u64| *ends_ms != 0 && *ends_ms <= read.now().0 + WARNING_MS;
-    let certificates = certificate_ends(source.text(idm::CERTIFICATE)).into_iter().chain([state.certificate_ends_ms]);
+    let pinned = institutes::pinned(source).and_then(|one| woad_saml::certificate::last_end(&one.certificates));
+    let certificates = [
+        certificate_ends(source.text(idm::CERTIFICATE)),
+        pinned.map(|end| end * 1000),
+        Some(state.certificate_ends_ms),
+    ];
+    let certificates = certificates.into_iter().flatten();
+    let has_failed = |feed: &Feed| !feed.fault.is_empty() || (1..=read.now().0).contains(&feed.valid_until_ms);
     let last_key = keys.iter().map(|key| if key.row.ends_ms == 0 { u64::MAX } else { key.row.ends_ms }).max();
     let all = [
         day_ends(source.text(idm::SECRET_ENDS)).filter(soon).map(|ends_ms| Attention::SecretEnds { ends_ms }),
@@ -60,7 +71,9 @@ pub fn attention(read: &impl Read, source: &Source) -> Result<Vec<Attention>, Ab
         last_key.filter(soon).filter(|_| source.is_on(idm::SCIM)).map(|ends_ms| Attention::KeyEnds { ends_ms }),
         (source.is_on(idm::SCIM) && keys.is_empty()).then_some(Attention::NoKey),
         (state.waiting != 0).then_some(Attention::Waiting { people: state.waiting }),
-        state.last.is_some_and(|last| !last.fault.is_empty() && !last.dry_run).then_some(Attention::SyncFailed),
+        (source.kind == Kind::Ldap && state.last.is_some_and(|last| !last.fault.is_empty() && !last.dry_run))
+            .then_some(Attention::SyncFailed),
+        (source.is_loaded() && state.feeds.iter().any(has_failed)).then_some(Attention::MetadataFailed),
     ];
     Ok(all.into_iter().flatten().collect())
 }

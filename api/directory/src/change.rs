@@ -36,6 +36,16 @@ pub struct Change {
     pub if_revision: Option<Revision>,
 }
 
+impl Change {
+    /// Whether it makes a SAML manager and brings no key, so that one has to be made first.
+    #[must_use]
+    pub fn lacks_key(&self) -> bool {
+        let is_saml =
+            |name: &String| PRESETS.iter().any(|one| one.id.eq_ignore_ascii_case(name) && one.kind == idm::Kind::Saml);
+        self.preset.as_ref().is_some_and(is_saml) && self.values.get(idm::SAML_KEY.name).is_none_or(Option::is_none)
+    }
+}
+
 /// Why an identity manager was not made, changed or deleted.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NotChanged {
@@ -136,6 +146,9 @@ fn drafted(
         }
         None => None,
     };
+    let document = Some(new.text(idm::METADATA))
+        .filter(|given| !given.is_empty() && change.values.contains_key(idm::METADATA.name));
+    let fault = fault.or_else(|| crate::saml::document(document?, read.now().0 / 1000).err());
     let fault = fault.or_else(|| check::whole(&new, &all).err()).or(check::groups_exist(read, &new, old.as_ref())?);
     Ok(fault.map_or(Ok(new), |fault| Err(fault.into())))
 }
@@ -179,6 +192,9 @@ fn against_old(view: &View<'_>, old: &Source, new: &Source, change: &Change) -> 
         {
             return Ok(Some(InvalidSetting::new(secret, format!("give it again, since {} changes", address.name))));
         }
+    }
+    if differs(idm::FEDERATION) {
+        return Ok(Some(InvalidSetting::new(idm::FEDERATION, "it never changes: make another identity manager")));
     }
     let loses_people = !old.kind.is_provider() && differs(idm::ID_FROM) && !old.people(view, None, 1)?.is_empty();
     Ok(loses_people.then(|| InvalidSetting::new(idm::ID_FROM, "its people are known by it, so it stays as it is")))
@@ -227,7 +243,7 @@ pub fn save(
     Ok(TxDecision::Commit(Ok(())))
 }
 
-/// The settings that differ, with their new values. Of secrets and certificates it says only that they do.
+/// The settings that differ, with their new values. Of secrets, certificates and metadata it says only that they do.
 fn difference(old: Option<&Source>, new: &Source) -> Map<String, Value> {
     let of = |source: &Source, setting: &Setting| {
         Zeroizing::new(
@@ -238,7 +254,7 @@ fn difference(old: Option<&Source>, new: &Source) -> Map<String, Value> {
     for setting in SETTINGS.iter().filter(|setting| new.has(setting)) {
         let value = of(new, setting);
         if old.map_or(value.as_str() != setting.default, |old| of(old, setting) != value) {
-            let is_hidden = matches!(setting.value, Type::Secret | Type::Pem);
+            let is_hidden = matches!(setting.value, Type::Secret | Type::Pem | Type::Xml);
             changes.insert(
                 setting.name.to_owned(),
                 if is_hidden { (!value.is_empty()).into() } else { value.as_str().into() },

@@ -43,6 +43,10 @@ impl InvalidSetting {
 /// A value in the form in which it is kept.
 pub(crate) fn value(setting: &Setting, given: &str) -> Result<Zeroizing<String>, InvalidSetting> {
     let wrong = |why: &str| InvalidSetting::new(setting, why);
+    if setting.value == Type::Xml {
+        // Checked when all settings are, with the time.
+        return Ok(Zeroizing::new(given.trim_start_matches('\u{feff}').trim().replace("\r\n", "\n")));
+    }
     if given.len() > MAX_VALUE {
         return Err(wrong("at most 32 KiB"));
     }
@@ -61,7 +65,7 @@ pub(crate) fn value(setting: &Setting, given: &str) -> Result<Zeroizing<String>,
             setting.default.to_owned()
         }
         _ if whole.is_empty() => whole,
-        Type::Lines | Type::Secret => whole,
+        Type::Lines | Type::Secret | Type::Xml => whole,
         Type::Words => whole.replace(',', " ").split_whitespace().collect::<Vec<_>>().join(" "),
         Type::Pem if certificate_ends(&whole).is_some() => whole,
         Type::Pem => return Err(wrong("certificates in PEM, from -----BEGIN CERTIFICATE----- on, and no key")),
@@ -113,6 +117,7 @@ pub(crate) fn whole(source: &Source, all: &[Source]) -> Result<(), InvalidSettin
     match source.kind {
         Kind::Ldap => directory(source)?,
         Kind::Oidc | Kind::OAuth2 => provider(source, &others().collect::<Vec<_>>())?,
+        Kind::Saml => crate::saml::check(source)?,
         Kind::Endpoint => needs(source, &[idm::ENDPOINT])?,
         Kind::Scim => {}
     }

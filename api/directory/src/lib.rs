@@ -24,6 +24,7 @@ pub mod provision;
 mod recognise;
 mod rule;
 pub mod runs;
+pub mod saml;
 mod source;
 mod status;
 mod take;

@@ -19,10 +19,14 @@ use crate::source::Source;
 
 /// Groups of one person that are looked at: more than anybody can be in here.
 const MAX_NAMED: usize = 1000;
+/// What Entra ID sends by SAML in place of more than 150 groups.
+const GROUPS_LINK: &str = "http://schemas.microsoft.com/claims/groups.link";
 
 /// What a source says of somebody.
 #[derive(Clone, Debug, Default)]
 pub struct Said {
+    /// Their lasting id, where it is not simply a claim.
+    pub id: Option<String>,
     /// Its claims or attributes.
     pub claims: Claims,
     /// The names of their groups where these were searched; otherwise they are in a claim, if anywhere.
@@ -42,6 +46,7 @@ pub struct Person {
     pub active: bool,
     pub(crate) profile: Option<Profile>,
     pub(crate) attributes: Option<Vec<Attribute>>,
+    pub(crate) assurance: Option<Vec<String>>,
     /// Their groups.
     pub groups: Option<Vec<GroupPath>>,
     /// What could not be taken as it was.
@@ -196,7 +201,7 @@ impl Mapping {
     /// Every attribute or claim that it looks at.
     #[must_use]
     pub fn names(&self) -> BTreeSet<&str> {
-        let named = [idm::ID_FROM, idm::USER_NAME_FROM, idm::GROUPS_FROM, idm::LOGIN_ATTRIBUTES];
+        let named = [idm::ID_FROM, idm::USER_NAME_FROM, idm::GROUPS_FROM, idm::ASSURANCE_FROM, idm::LOGIN_ATTRIBUTES];
         let mut all: BTreeSet<&str> = named.into_iter().flat_map(|setting| self.source.words(setting)).collect();
         all.extend(self.profile.iter().map(|(_, from)| from.as_str()));
         all.extend(self.attributes.iter().map(|mapped| mapped.from.as_str()));
@@ -224,7 +229,12 @@ impl Mapping {
     pub fn person(&self, said: &Said) -> Result<Person, NotAdmitted> {
         let (source, claims) = (&self.source, &said.claims);
         let id_from = source.text(idm::ID_FROM);
-        let id = claims.first(id_from).filter(|id| woad_identity::text::check(id, 1, limits::TEXT).is_ok());
+        let id = said
+            .id
+            .as_deref()
+            .or_else(|| claims.first(id_from))
+            .or_else(|| source.words(idm::ID_FROM).find_map(|name| claims.first(name)));
+        let id = id.filter(|id| woad_identity::text::check(id, 1, limits::TEXT).is_ok());
         let external_id = id.ok_or_else(|| NotAdmitted::NoId(id_from.to_owned()))?.to_owned();
         let login = source.words(idm::USER_NAME_FROM).find_map(|name| claims.first(name)).unwrap_or(&external_id);
         let mut person = Person {
@@ -237,6 +247,7 @@ impl Mapping {
             let is_proved = claims.first("email_verified").map(|said| said.eq_ignore_ascii_case("true"));
             let is_proved = is_proved.unwrap_or_else(|| source.is_on(idm::TRUST_ADDRESSES));
             person.profile = Some(Profile::of(&self.profile, claims, is_proved, &mut person.notes));
+            person.assurance = assurance(source.text(idm::ASSURANCE_FROM), claims, &mut person.notes);
         }
         if !self.decides() {
             return Ok(person);
@@ -248,7 +259,11 @@ impl Mapping {
             (Some(searched), _) => Some(searched.as_slice()),
             (None, _) if claim.is_empty() => Some(&[][..]),
             (None, Some(named)) => Some(named),
-            (None, None) if claims.all(&format!("_claim_names.{claim}")).or(claims.all("hasgroups")).is_some() => {
+            (None, None)
+                if [&format!("_claim_names.{claim}"), "hasgroups", GROUPS_LINK]
+                    .iter()
+                    .any(|name| claims.all(name).is_some()) =>
+            {
                 return Err(NotAdmitted::Overage(claim.to_owned()));
             }
             (None, None) => (source.text(idm::GROUPS_ABSENT) != "keep").then_some(&[][..]),
@@ -336,4 +351,15 @@ fn attributes(all: impl Iterator<Item = (String, Vec<String>)>, notes: &mut Vec<
         }
     }
     fitting
+}
+
+/// How well somebody's identity was checked, if the settings name a claim for that.
+fn assurance(claim: &str, claims: &Claims, notes: &mut Vec<String>) -> Option<Vec<String>> {
+    let sent = claims.all(Some(claim).filter(|claim| !claim.is_empty())?).unwrap_or_default();
+    let values: Vec<String> = sent.iter().cloned().collect::<BTreeSet<_>>().into_iter().collect();
+    if let Err(invalid) = (UserPatch { assurance: Some(values.clone()), ..UserPatch::default() }).check() {
+        notes.push(format!("{claim} is left out: it {}", invalid.why));
+        return Some(Vec::new());
+    }
+    Some(values)
 }

@@ -74,7 +74,8 @@ pub(crate) fn recognise(
         let is_anothers = account.is_some() && has_signed_in(&found.row);
         return Ok(if is_anothers { Err(LeftOut::IdTaken) } else { Ok(Known::Own(found)) });
     }
-    by_name(read, source, person)
+    // Any institute of a federation could send any name.
+    if source.is_on(idm::FEDERATION) { Ok(Ok(Known::New)) } else { by_name(read, source, person) }
 }
 
 /// Somebody of the same name whom an administrator has moved here without an id, or whose manager is the one to move from.

@@ -30,6 +30,22 @@ pub struct Plan {
 }
 
 impl Plan {
+    /// A full run that nobody asked for.
+    pub(crate) const fn unasked(state: &Synchronisation) -> Self {
+        Self { changes: None, dry_run: false, agreed: 0, answers: state.asked }
+    }
+
+    /// The run that somebody waits for.
+    pub(crate) fn asked(source: &Source, state: &Synchronisation) -> Option<Self> {
+        let dry_run = state.dry_run_asked || !source.is_on(idm::ENABLED);
+        (state.asked > state.answered).then(|| Self { dry_run, agreed: state.agreed, ..Self::unasked(state) })
+    }
+
+    /// How many of the runs that were asked for have ended with this one.
+    pub(crate) const fn answers(&self) -> u64 {
+        self.answers
+    }
+
     /// Whether it may suspend so many of a manager's people who are not suspended yet.
     #[must_use]
     pub const fn may_suspend(&self, leaving: u64, all: u64) -> bool {
@@ -55,11 +71,10 @@ pub fn due(read: &impl Read, source: &Source) -> Result<Option<Plan>, Abort> {
         return Ok(None);
     }
     let (state, now) = (state(read, source)?, read.now().0);
-    let plan = Plan { changes: None, dry_run: false, agreed: 0, answers: state.asked };
-    if state.asked > state.answered {
-        let dry_run = state.dry_run_asked || !source.is_on(idm::ENABLED);
-        return Ok(Some(Plan { dry_run, agreed: state.agreed, ..plan }));
+    if let Some(asked) = Plan::asked(source, &state) {
+        return Ok(Some(asked));
     }
+    let plan = Plan::unasked(&state);
     let (full, changes) = (source.millis(idm::SYNC_EVERY), source.millis(idm::CHANGES_EVERY));
     if !source.is_on(idm::ENABLED) || full == 0 {
         return Ok(None);
@@ -84,8 +99,8 @@ pub enum NotAsked {
     /// There is no such identity manager.
     #[error("no such identity manager")]
     NotFound,
-    /// It is no directory.
-    #[error("only directories are read")]
+    /// There is nothing to read.
+    #[error("only directories, and SAML metadata at an address, are read")]
     NoDirectory,
     /// It is switched off.
     #[error("the identity manager is not enabled: only a dry run is possible")]
@@ -116,7 +131,7 @@ pub fn ask(
     let allowed = access::may(tx, realm, caller, Right::Administer)?;
     let source = match Source::get(tx, realm, id)? {
         None => Err(NotAsked::NotFound),
-        Some(source) if source.kind != Kind::Ldap => Err(NotAsked::NoDirectory),
+        Some(source) if !source.is_loaded() => Err(NotAsked::NoDirectory),
         Some(source) if !dry_run && !source.is_on(idm::ENABLED) => Err(NotAsked::Disabled),
         Some(source) => Ok(source),
     };

@@ -166,6 +166,13 @@ impl Source {
         !self.text(idm::ENDPOINT).is_empty()
     }
 
+    /// Whether the leader reads it from time to time: a directory, or SAML metadata at an address.
+    #[must_use]
+    pub fn is_loaded(&self) -> bool {
+        self.kind == Kind::Ldap
+            || [idm::METADATA_URLS, idm::MDQ_URL].iter().any(|setting| !self.text(setting).is_empty())
+    }
+
     /// Whether it can be asked about a person who is not there.
     #[must_use]
     pub fn can_be_asked(&self) -> bool {

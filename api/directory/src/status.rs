@@ -13,7 +13,7 @@ use woad_identity::{Caller, ManagerId, discovery};
 
 use crate::attention::{Attention, attention};
 use crate::source::Source;
-use crate::{keys, provider, runs};
+use crate::{keys, provider, runs, saml};
 
 /// A key of its SCIM address. Times are in ms; zero: never.
 #[derive(Clone, Debug, Serialize, JsonSchema)]
@@ -36,7 +36,7 @@ pub struct Status {
     pub id: String,
     /// What people read.
     pub name: String,
-    /// `ldap`, `oidc`, `oauth2`, `scim` or `endpoint`.
+    /// `ldap`, `oidc`, `oauth2`, `saml`, `scim` or `endpoint`.
     pub kind: &'static str,
     /// Whether it is used.
     pub enabled: bool,
@@ -46,11 +46,13 @@ pub struct Status {
     pub secrets: Vec<String>,
     /// What is to be registered at a provider; null for other kinds.
     pub redirect_uri: Option<String>,
+    /// Where our SAML metadata are; null for other kinds.
+    pub metadata_url: Option<String>,
     /// Where it sends people and groups; null: it does not.
     pub scim_url: Option<String>,
     /// The keys of that address.
     pub keys: Vec<Key>,
-    /// How the reading of a directory stands; null for other kinds.
+    /// How the reading of a directory, or of SAML metadata, stands; null where nothing is read.
     pub sync: Option<Synchronisation>,
     /// What somebody has to see to.
     pub attention: Vec<Attention>,
@@ -78,9 +80,10 @@ fn of(read: &impl Read, realm: &Stored<Realms>, stored: &Stored<IdentityManagers
         settings: settings.map(|setting| (setting.name, source.text(setting).to_owned())).collect(),
         secrets: stored.row.secrets.keys().cloned().collect(),
         redirect_uri: source.kind.is_provider().then(|| provider::redirect_uri(&realm.row, &source)),
+        metadata_url: (source.kind == Kind::Saml).then(|| saml::metadata_url(&realm.row, &source)),
         scim_url: source.is_on(idm::SCIM).then(scim_url),
         keys: keys.collect(),
-        sync: (source.kind == Kind::Ldap).then(|| runs::state(read, &source)).transpose()?,
+        sync: source.is_loaded().then(|| runs::state(read, &source)).transpose()?,
         attention: attention(read, &source)?,
         modified_ms: stored.row.modified_ms,
         revision: stored.revision.0,

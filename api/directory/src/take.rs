@@ -181,7 +181,7 @@ fn patch(
     managed: &mut Managed,
     notes: &mut Vec<String>,
 ) -> Result<UserPatch, Abort> {
-    let mut patch = UserPatch::default();
+    let mut patch = UserPatch { assurance: person.assurance.clone(), ..UserPatch::default() };
     if let Some(theirs) = &person.attributes {
         let is_local =
             |one: &&user::Attribute| one.provenance != THEIRS.stored() && theirs.iter().all(|it| it.name != one.name);

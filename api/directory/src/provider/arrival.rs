@@ -24,6 +24,7 @@ pub struct Arrival {
     pub provider: String,
     issuer: String,
     subject: String,
+    is_saml: bool,
     /// Their user name there.
     pub login: String,
     /// Their whole name there; may be empty.
@@ -38,13 +39,14 @@ impl Arrival {
     /// Of somebody for whom a provider has just vouched.
     #[must_use]
     pub fn new(source: &Source, vouched: &Vouched, person: &Person) -> Self {
-        let (LinkedIdentity { issuer, subject, .. }, (name, email)) =
+        let (LinkedIdentity { kind, issuer, subject, .. }, (name, email)) =
             (vouched.account.clone(), person.name_and_address());
         let may_apply = source.text(idm::NEWCOMERS) != "refuse" && !source.is_on(idm::SCIM);
         Self {
             provider: source.name().to_owned(),
             issuer,
             subject,
+            is_saml: kind == LinkedIdentity::SAML,
             login: person.login.clone(),
             name,
             email,
@@ -62,7 +64,8 @@ impl Arrival {
     #[must_use]
     pub fn account(&self) -> LinkedIdentity {
         let (issuer, subject) = (self.issuer.clone(), self.subject.clone());
-        LinkedIdentity { kind: LinkedIdentity::OIDC, issuer, subject, ..LinkedIdentity::default() }
+        let kind = if self.is_saml { LinkedIdentity::SAML } else { LinkedIdentity::OIDC };
+        LinkedIdentity { kind, issuer, subject, ..LinkedIdentity::default() }
     }
 
     /// As the cookie's value.

@@ -25,7 +25,9 @@ const LONGEST_STAY: Duration = Duration::from_secs(30 * 60);
 const IN_COOKIE: usize = 2400;
 
 fn callback(source: &Source) -> String {
-    if source.text(idm::CALLBACK) == "own" {
+    if source.kind == Kind::Saml {
+        crate::saml::CONSUMER_PATH.to_owned()
+    } else if source.text(idm::CALLBACK) == "own" {
         format!("/login/with/{}/back", source.id)
     } else {
         COMMON_CALLBACK.to_owned()
@@ -47,7 +49,7 @@ pub struct Departure {
     /// Whether the account there is to be linked, and nobody signed in.
     pub links: bool,
     /// From when on they must have proved who they are there, in seconds; `None`: a session there will do.
-    pub(super) proved_after: Option<u64>,
+    pub(crate) proved_after: Option<u64>,
     /// Where they were going, as a continuation; empty: to their account, or it travels in the state.
     going: String,
 }
@@ -78,6 +80,12 @@ pub enum WrongAnswer {
     /// It names none, and this provider's do.
     #[error("the answer lacks the parameter iss")]
     NoIssuer,
+    /// The institute was asked to have the person sign in again, and did not.
+    #[error("the institute has not asked the person to sign in again")]
+    NotAnew,
+    /// They signed in there in another way than was asked for.
+    #[error("the way in which the person signed in is none of authn_contexts")]
+    Context,
 }
 
 impl Departure {
@@ -126,6 +134,24 @@ impl Departure {
     #[must_use]
     pub fn verifier(&self) -> String {
         self.derived("verifier")
+    }
+
+    /// The id of the SAML request to an institute. It names the manager, since the answer comes without the cookie.
+    #[must_use]
+    pub fn request_id(&self, institute: &str) -> String {
+        format!("_{}.{}", self.derived(&format!("request {institute}")), self.manager)
+    }
+
+    /// The manager that such an id names.
+    #[must_use]
+    pub fn manager_of(request_id: &str) -> Option<ManagerId> {
+        ManagerId::parse(request_id.rsplit_once('.')?.1).ok()
+    }
+
+    /// Where the person was going. `returned` is what came back with the answer, for a continuation too long for the cookie.
+    #[must_use]
+    pub fn going<'a>(&'a self, returned: &'a str) -> &'a str {
+        if self.going.is_empty() { returned } else { &self.going }
     }
 
     pub(super) fn nonce(&self) -> String {

@@ -6,9 +6,10 @@ use woad_fields::idm;
 use woad_identity::obstacle::Obstacle;
 use woad_identity::realm::{Admission, Realm, Realms};
 use woad_identity::signin::{self, NewSession, Progress};
-use woad_identity::user::LinkedIdentity;
-use woad_identity::{Caller, Decided, domain};
+use woad_identity::user::{self, LinkedIdentity, Provenance};
+use woad_identity::{Caller, Decided, domain, session};
 
+use super::id_token::Vouched;
 use crate::mapping::Person;
 use crate::recognise::{Known, recognise};
 use crate::source::Source;
@@ -53,16 +54,29 @@ pub fn reception(
 pub fn enter(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
-    (source, account): (&Source, &LinkedIdentity),
+    (source, vouched): (&Source, &Vouched),
     new: &NewSession,
     device: Option<&str>,
     caller: &Caller,
 ) -> Decided<Option<Progress>, Obstacle> {
-    let person = match domain::user::by_identity(tx, &realm.key, account.identity())? {
+    let mut person = match domain::user::by_identity(tx, &realm.key, vouched.account.identity())? {
         Some(person) if source.is_current(tx)? => vouch(tx, source, person)?,
         _ => return Ok(TxDecision::NoWrite(Ok(None))),
     };
-    Ok(signin::with_provider(tx, realm, (person, &source.id), new, device, caller)?.map(|done| done.map(Some)))
+    let provenance = if person.row.is_of(&source.id) { Provenance::Upstream } else { Provenance::Themselves };
+    for other in &vouched.identifiers {
+        // One that can't be learnt, past the limit say, keeps nobody out.
+        if let Ok(learnt) =
+            user::link_identity(tx, &realm.key, person.key.1, other, provenance, &source.acting(caller))?.into_inner()
+        {
+            person = learnt;
+        }
+    }
+    let decision = signin::with_provider(tx, realm, (person, &source.id), new, device, caller)?;
+    if let (TxDecision::Commit(_), Some(there)) = (&decision, &vouched.session) {
+        session::began_at(tx, &realm.key, &new.seed.hash, there)?;
+    }
+    Ok(decision.map(|done| done.map(Some)))
 }
 
 /// Writes into the audit chain that a provider named no groups at a sign-in, and whether that was for there being too many.

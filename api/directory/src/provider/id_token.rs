@@ -4,6 +4,7 @@ use serde_json::{Map, Value};
 use subtle::ConstantTimeEq as _;
 use woad_fields::idm;
 use woad_identity::client::{AssertionAlg, KeySet, signed_claims};
+use woad_identity::session::InstituteSession;
 use woad_identity::text::{self, one_line};
 use woad_identity::user::{LinkedIdentity, limits};
 
@@ -38,6 +39,10 @@ pub struct Vouched {
     pub claims: Map<String, Value>,
     /// Whether it has checked a second factor, and the settings believe that.
     pub two_factors: bool,
+    /// All that an institute knows them by, the most lasting first; `account` is one of them. None at other providers.
+    pub identifiers: Vec<LinkedIdentity>,
+    /// Their session at an institute.
+    pub session: Option<InstituteSession>,
 }
 
 impl Vouched {
@@ -49,7 +54,7 @@ impl Vouched {
         let named = claims.get("iss").and_then(Value::as_str).filter(|issuer| accepts_issuer(source, issuer));
         let issuer = named.unwrap_or(source.text(idm::ISSUER)).to_owned();
         let account = LinkedIdentity { kind: LinkedIdentity::OIDC, issuer, subject, ..LinkedIdentity::default() };
-        Some(Self { account, claims, two_factors: false })
+        Some(Self { account, claims, two_factors: false, identifiers: Vec::new(), session: None })
     }
 
     /// Adds what userinfo says and the ID token does not.

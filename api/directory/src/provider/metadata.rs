@@ -32,7 +32,7 @@ pub fn accepts_issuer(source: &Source, issuer: &str) -> bool {
     if own.contains(TENANT) {
         source.words(idm::TENANTS).any(|tenant| own.replace(TENANT, &tenant.to_ascii_lowercase()) == issuer)
     } else {
-        own == issuer
+        source.kind.is_oauth() && own == issuer
     }
 }
 

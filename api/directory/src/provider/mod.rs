@@ -1,4 +1,4 @@
-//! Signing in at an OpenID Connect or OAuth 2 provider, by an authorization code with PKCE.
+//! Signing in at an OpenID Connect or OAuth 2 provider, by an authorization code with PKCE; and what [SAML](crate::saml) shares with that.
 //!
 //! A browser leaves with a [`Departure`] in a cookie, and nothing is stored. Its answer counts only with that cookie, at the
 //! address of the same manager, and with an ID token that [`id_token()`] accepts. Somebody unknown gets an [`Arrival`] in a cookie,

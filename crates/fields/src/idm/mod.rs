@@ -15,6 +15,8 @@ pub enum Kind {
     Oidc,
     /// A provider that has OAuth 2 and an address that tells who signed in, but no ID tokens.
     OAuth2,
+    /// One SAML identity provider, or a federation of them.
+    Saml,
     /// A service that only sends people and groups by SCIM.
     Scim,
     /// A web service that checks passwords and tells groups and attributes.
@@ -23,7 +25,7 @@ pub enum Kind {
 
 impl Kind {
     /// All of them.
-    pub const ALL: [Self; 5] = [Self::Ldap, Self::Oidc, Self::OAuth2, Self::Scim, Self::Endpoint];
+    pub const ALL: [Self; 6] = [Self::Ldap, Self::Oidc, Self::OAuth2, Self::Saml, Self::Scim, Self::Endpoint];
 
     /// Its name in records and in the API.
     #[must_use]
@@ -32,6 +34,7 @@ impl Kind {
             Self::Ldap => "ldap",
             Self::Oidc => "oidc",
             Self::OAuth2 => "oauth2",
+            Self::Saml => "saml",
             Self::Scim => "scim",
             Self::Endpoint => "endpoint",
         }
@@ -40,6 +43,12 @@ impl Kind {
     /// Whether browsers are sent there to sign in.
     #[must_use]
     pub const fn is_provider(self) -> bool {
+        matches!(self, Self::Oidc | Self::OAuth2 | Self::Saml)
+    }
+
+    /// Whether it is a provider of which we are an OAuth client.
+    #[must_use]
+    pub const fn is_oauth(self) -> bool {
         matches!(self, Self::Oidc | Self::OAuth2)
     }
 
@@ -73,6 +82,8 @@ pub enum Type {
     Lines,
     /// Certificates in PEM.
     Pem,
+    /// SAML metadata.
+    Xml,
     /// A password or a private key: it is sealed, and never shown.
     Secret,
 }

@@ -1,6 +1,6 @@
 //! What is known of products and services, so that an administrator fills in only what is their own.
 
-use super::Kind::{self, Endpoint, Ldap, OAuth2, Oidc, Scim};
+use super::Kind::{self, Endpoint, Ldap, OAuth2, Oidc, Saml, Scim};
 use super::Setting;
 #[cfg_attr(not(test), expect(clippy::wildcard_imports, reason = "it names most of them"))]
 use super::settings::*;
@@ -24,7 +24,7 @@ impl Preset {
     /// What people read of an identity manager that is this very service; `None`: many run the product.
     #[must_use]
     pub fn name(&self) -> Option<&'static str> {
-        (self.kind.is_provider() && !self.asks.contains(&ISSUER)).then_some(self.title)
+        ((self.kind.is_oauth() && !self.asks.contains(&ISSUER)) || self.id == "edugain").then_some(self.title)
     }
 }
 
@@ -33,6 +33,11 @@ const OF_CLIENT: &[&Setting] = &[CLIENT_ID, CLIENT_SECRET];
 const WITH_ISSUER: &[&Setting] = &[ISSUER, CLIENT_ID, CLIENT_SECRET];
 const DIRECTORY_PROFILE: &str =
     "given_name=givenName\nfamily_name=sn\ndisplay_name=displayName\nemail=mail\nphone=telephoneNumber";
+/// An institute may give a principal name to somebody else one day, so it comes last.
+const SAML_IDS: &str =
+    "subject-id pairwise-id eduPersonUniqueId eduPersonTargetedID persistentNameID eduPersonPrincipalName";
+const SAML_PROFILE: &str = "given_name=givenName\nfamily_name=sn\ndisplay_name=displayName\nemail=mail";
+const REFEDS_MFA: &str = "https://refeds.org/profile/mfa";
 
 const fn preset(
     (id, title, kind): (&'static str, &'static str, Kind),
@@ -133,6 +138,30 @@ pub const PRESETS: &[Preset] = &[
         ("oauth2", "OAuth 2", OAuth2),
         &[ISSUER, AUTHORIZATION_URL, TOKEN_URL, USERINFO_URL, CLIENT_ID, CLIENT_SECRET, SCOPES, ID_FROM],
         &[],
+    ),
+    preset(
+        ("edugain", "eduGAIN", Saml),
+        &[METADATA_URLS, METADATA_CERTIFICATES],
+        &[
+            (FEDERATION, "true"),
+            (SYNC_EVERY, "6h"),
+            (ID_FROM, SAML_IDS),
+            (USER_NAME_FROM, "eduPersonPrincipalName subject-id eduPersonUniqueId"),
+            (PROFILE, SAML_PROFILE),
+            (SECOND_FACTOR, REFEDS_MFA),
+            (ASSURANCE_FROM, "eduPersonAssurance"),
+        ],
+    ),
+    preset(
+        ("saml", "SAML", Saml),
+        &[METADATA_URLS, METADATA, METADATA_CERTIFICATES],
+        &[
+            (ID_FROM, SAML_IDS),
+            (USER_NAME_FROM, "uid eduPersonPrincipalName mail"),
+            (PROFILE, SAML_PROFILE),
+            (SECOND_FACTOR, REFEDS_MFA),
+            (ASSURANCE_FROM, "eduPersonAssurance"),
+        ],
     ),
     preset(("scim", "SCIM", Scim), &[], &[(SCIM, "true")]),
     preset(

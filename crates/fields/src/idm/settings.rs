@@ -1,15 +1,19 @@
 //! Every setting of identity managers.
 
-use super::Kind::{Endpoint, Ldap, OAuth2, Oidc, Scim};
-use super::Type::{Choice, Day, Lines, Number, Pem, Secret, Span, Switch, Text, Url, Words};
+use super::Kind::{Endpoint, Ldap, OAuth2, Oidc, Saml, Scim};
+use super::Type::{Choice, Day, Lines, Number, Pem, Secret, Span, Switch, Text, Url, Words, Xml};
 use super::{Kind, Setting};
 
 const ANY: &[Kind] = &Kind::ALL;
-const ASKED: &[Kind] = &[Ldap, Oidc, OAuth2, Endpoint];
+const ASKED: &[Kind] = &[Ldap, Oidc, OAuth2, Saml, Endpoint];
 const DIRECTORY: &[Kind] = &[Ldap];
-const PROVIDER: &[Kind] = &[Oidc, OAuth2];
+const LOADED: &[Kind] = &[Ldap, Saml];
+const PROVIDER: &[Kind] = &[Oidc, OAuth2, Saml];
+const OAUTH: &[Kind] = &[Oidc, OAuth2];
+const ASSERTING: &[Kind] = &[Oidc, Saml];
+const SAML: &[Kind] = &[Saml];
 const OPENID: &[Kind] = &[Oidc];
-const PUSHING: &[Kind] = &[Oidc, OAuth2, Scim];
+const PUSHING: &[Kind] = &[Oidc, OAuth2, Saml, Scim];
 
 macro_rules! settings {
     ($(#[doc = $help:literal] $constant:ident $name:literal $kinds:ident $value:expr, $default:literal;)+) => {
@@ -56,23 +60,23 @@ settings! {
     ACTIVE_DIRECTORY "active_directory" DIRECTORY Switch, "false";
     /// Entries that are asked for at once.
     PAGE_SIZE "page_size" DIRECTORY Number(1, 5000), "500";
-    /// How often everybody is read; 0: only when somebody asks for it.
-    SYNC_EVERY "sync_every" DIRECTORY Span, "1h";
+    /// How often everybody is read, or SAML metadata are fetched; 0: only when somebody asks for it.
+    SYNC_EVERY "sync_every" LOADED Span, "1h";
     /// How often those are read who were changed; 0: never.
     CHANGES_EVERY "changes_every" DIRECTORY Span, "5m";
     /// The attribute with the time of an entry's last change.
     CHANGED_ATTRIBUTE "changed_attribute" DIRECTORY Text, "modifyTimestamp";
 
     /// The provider's issuer, exactly as its tokens have it.
-    ISSUER "issuer" PROVIDER Url, "";
+    ISSUER "issuer" OAUTH Url, "";
     /// The tenants whose people may come, where the issuer has {tenantid} in it.
     TENANTS "tenants" OPENID Words, "";
     /// Our client's id there.
-    CLIENT_ID "client_id" PROVIDER Text, "";
+    CLIENT_ID "client_id" OAUTH Text, "";
     /// Its secret.
-    CLIENT_SECRET "client_secret" PROVIDER Secret, "";
+    CLIENT_SECRET "client_secret" OAUTH Secret, "";
     /// How it proves who it is.
-    CLIENT_AUTH "client_auth" PROVIDER Choice(&["basic", "post", "private-key", "apple"]), "basic";
+    CLIENT_AUTH "client_auth" OAUTH Choice(&["basic", "post", "private-key", "apple"]), "basic";
     /// Its private key in PEM (PKCS 8; RSA or P-256), for private-key and apple.
     PRIVATE_KEY "private_key" OPENID Secret, "";
     /// The id of that key.
@@ -80,27 +84,53 @@ settings! {
     /// The team's id, for apple.
     TEAM_ID "team_id" OPENID Text, "";
     /// The scopes that are asked for.
-    SCOPES "scopes" PROVIDER Words, "openid profile email";
+    SCOPES "scopes" OAUTH Words, "openid profile email";
     /// What may sign its ID tokens.
     ALGORITHMS "algorithms" OPENID Words, "RS256 ES256";
     /// Where it answers: at an address of its own, or at INDIGO IAM's, with or without the parameter iss.
-    CALLBACK "callback" PROVIDER Choice(&["own", "indigo", "indigo-without-iss"]), "own";
+    CALLBACK "callback" OAUTH Choice(&["own", "indigo", "indigo-without-iss"]), "own";
     /// Whether it posts its answer.
     FORM_POST "form_post" OPENID Switch, "false";
     /// Where browsers are sent; empty: all addresses are discovered.
-    AUTHORIZATION_URL "authorization_url" PROVIDER Url, "";
+    AUTHORIZATION_URL "authorization_url" OAUTH Url, "";
     /// Where codes are redeemed, without discovery.
-    TOKEN_URL "token_url" PROVIDER Url, "";
+    TOKEN_URL "token_url" OAUTH Url, "";
     /// Where it tells who signed in, without discovery.
-    USERINFO_URL "userinfo_url" PROVIDER Url, "";
+    USERINFO_URL "userinfo_url" OAUTH Url, "";
     /// Where its keys are, without discovery.
     KEYS_URL "keys_url" OPENID Url, "";
+
+    /// One institute's SAML metadata. They count until they are replaced.
+    METADATA "metadata" SAML Xml, "";
+    /// Where metadata are fetched: an https address a line, optionally followed by the numbers of the certificates that may sign there.
+    METADATA_URLS "metadata_urls" SAML Lines, "";
+    /// A metadata query service (MDQ), which is asked for each of the listed institutes.
+    MDQ_URL "mdq_url" SAML Url, "";
+    /// The certificates that sign these metadata, in PEM. A federation's have to be signed.
+    METADATA_CERTIFICATES "metadata_certificates" SAML Pem, "";
+    /// Whether there are many institutes, among which people choose. It never changes.
+    FEDERATION "federation" SAML Switch, "false";
+    /// The entity ids of the institutes that count; empty: all.
+    INSTITUTES "institutes" SAML Lines, "";
+    /// Categories that an institute must have: sirtfi, research-and-scholarship, or the address of any other.
+    CATEGORIES "categories" SAML Words, "";
+    /// Our entity id; empty: the address of our metadata.
+    ENTITY_ID "entity_id" SAML Text, "";
+    /// Our RSA key with its certificate, in PEM; one is made if none is given. A second pair is published too, and only decrypts.
+    SAML_KEY "saml_key" SAML Secret, "";
+    /// The kind of name id that is asked for.
+    NAME_ID "name_id" SAML Choice(&["any", "persistent", "transient"]), "any";
+    /// Classes of authentication context of which one is asked for; empty: institutes decide.
+    AUTHN_CONTEXTS "authn_contexts" SAML Words, "";
+    /// Whether somebody who signs out here is signed out at their institute as well.
+    SINGLE_LOGOUT "single_logout" SAML Switch, "true";
+
     /// Whether the sign-in page has a button for it.
     BUTTON "button" PROVIDER Switch, "true";
     /// What becomes of somebody unknown: an account, an application for one, or a refusal.
     NEWCOMERS "newcomers" PROVIDER Choice(&["create", "register", "refuse"]), "register";
-    /// Values of acr or amr by which it says that it has checked a second factor; empty: that counts for nothing.
-    SECOND_FACTOR "second_factor" OPENID Words, "";
+    /// Values of acr or amr, or SAML's classes of context, by which it says that it has checked a second factor; empty: that counts for nothing.
+    SECOND_FACTOR "second_factor" ASSERTING Words, "";
     /// Whether introspection asks it about its own tokens.
     INTROSPECTION "introspection" OPENID Switch, "false";
     /// For how long its word counts before people have to sign in there again; 0: for ever. Not with SCIM.
@@ -125,7 +155,7 @@ settings! {
     /// For how long the last answer counts while it can't be asked; 0: people get no tokens then.
     KEEP_FOR "keep_for" ASKED Span, "24h";
 
-    /// The attribute or claim that stays the same for a person for ever.
+    /// The attribute or claim that stays the same for a person for ever. With SAML several, the most lasting first: any opens the account.
     ID_FROM "id_from" ASKED Text, "sub";
     /// Attributes or claims with the user name; the first that is there counts.
     USER_NAME_FROM "user_name_from" ASKED Words, "preferred_username email";
@@ -133,6 +163,8 @@ settings! {
     PROFILE "profile" ASKED Lines, "given_name=given_name\nfamily_name=family_name\ndisplay_name=name\nemail=email";
     /// NAME=SOURCE for each attribute, optionally with |lower, |upper or |prefix:TEXT behind it.
     ATTRIBUTES "attributes" ASKED Lines, "";
+    /// The attribute or claim that says how well somebody's identity was checked; empty: none.
+    ASSURANCE_FROM "assurance_from" PROVIDER Text, "";
     /// Whether its e-mail addresses count as proved also without the claim that says so.
     TRUST_ADDRESSES "trust_addresses" ASKED Switch, "false";
     /// Who may come in, as in and(has(email), not(matches(affiliation, "guest"))); empty: everybody.
