@@ -10,8 +10,8 @@ use woad_http::Problem;
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::step::Step;
 use woad_identity::{DomainError, GroupId, ManagerId, UserId};
-use woad_sources::Asker;
 use woad_sources::trial::{self, Findings, Tried};
+use woad_sources::{Asker, saml};
 use woad_wire::idm::{
     CreateManager, CreateScimKey, MovePerson, SHOW, Settings, Synchronise, TryManager, UpdateManager,
 };
@@ -66,7 +66,10 @@ async fn save(call: &ClusterCall, id: &ManagerId, change: &Change, untested: boo
 pub(crate) async fn create(call: Call<CreateManager>) -> Result<Created<Status>, Problem> {
     let wrong = |_| bad("id: at most 32 lower-case letters, digits and inner hyphens; not local or new");
     let (id, body) = (ManagerId::parse(&call.body.id).map_err(wrong)?, &call.body);
-    let body = save(&call, &id, &change(Some(&body.preset), &body.settings, None), body.untested).await?;
+    let change =
+        saml::with_key(&asker(&call).await?, &call.realm_id()?, change(Some(&body.preset), &body.settings, None))
+            .await?;
+    let body = save(&call, &id, &change, body.untested).await?;
     Ok(Created { location: Some(SHOW.at(&[call.realm_id()?.as_str(), id.as_str()])), replayed: false, body })
 }
 

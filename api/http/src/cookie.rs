@@ -17,6 +17,8 @@ pub const REQUEST: Cookie = Cookie("__Host-woad-request");
 pub const DEPARTURE: Cookie = Cookie("__Host-woad-departure");
 /// Who the person has proved to be there, while that is linked to no account.
 pub const ARRIVAL: Cookie = Cookie("__Host-woad-arrival");
+/// The institute at which somebody signed in last.
+pub const INSTITUTE: Cookie = Cookie("__Host-woad-institute");
 /// By which a browser that has signed in before is known.
 pub const DEVICE: Cookie = Cookie("__Host-woad-device");
 /// The language that somebody chose on our pages, as a BCP 47 tag.

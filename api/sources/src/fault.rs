@@ -24,6 +24,12 @@ pub enum Fault {
     /// It refused, or its answer can't be used.
     #[error("{0}")]
     Answer(String),
+    /// Its metadata count for nothing.
+    #[error("the metadata are refused: {0}")]
+    Metadata(#[from] woad_saml::Fault),
+    /// They could not be written down, or read back.
+    #[error("the metadata can't be kept in the data folder: {0}")]
+    File(#[from] std::io::Error),
     /// One of its servers is at fault.
     #[error("{0}: {1}")]
     Server(String, Box<Self>),

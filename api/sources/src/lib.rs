@@ -1,4 +1,4 @@
-//! Asks identity managers: directories, OpenID Connect and OAuth 2 providers, and web services that tell groups.
+//! Asks identity managers: directories, OpenID Connect and OAuth 2 providers, sources of SAML metadata, and web services that tell groups.
 //!
 //! No transaction waits for another server: a manager is asked first, and what it said is written afterwards by
 //! [`woad_directory`]. What a node keeps of a manager between requests is its [`Remote`].
@@ -10,6 +10,7 @@ mod ldap;
 mod password;
 pub mod provider;
 mod remote;
+pub mod saml;
 pub mod sync;
 pub mod trial;
 mod write;

@@ -14,7 +14,7 @@ use woad_identity::{ManagerId, RealmId, idm};
 use woad_outgoing::{Answer, Call, Outgoing, Purpose, Trust};
 
 use crate::fault::Fault;
-use crate::{fresh, ldap, provider};
+use crate::{fresh, ldap, provider, saml};
 
 /// Bytes of an answer over https.
 const LONGEST_ANSWER: usize = 1024 * 1024;
@@ -31,6 +31,7 @@ pub struct Remote {
     pub(crate) pool: ldap::Pool,
     pub(crate) discovered: provider::Discovered,
     pub(crate) answers: fresh::Answers,
+    pub(crate) saml: saml::Kept,
 }
 
 /// A request over https.
@@ -55,6 +56,7 @@ impl Remote {
             pool: ldap::Pool::default(),
             discovered: provider::Discovered::default(),
             answers: fresh::Answers::default(),
+            saml: saml::Kept::default(),
         }))
     }
 

@@ -15,9 +15,10 @@ use woad_identity::{Class, ManagerId, RealmId, Refusal, realm};
 use crate::fault::Fault;
 use crate::ldap::{self, Connection, Looked, Pages, Wanted};
 use crate::remote::Remote;
+use crate::saml;
 use crate::write::Asker;
 
-/// How long a directory's servers may take together.
+/// How long a directory's servers, or sources of metadata, may take together.
 const LONGEST: Duration = Duration::from_secs(8);
 
 /// What a test has found. Numbers are null where no directory was searched.
@@ -78,6 +79,7 @@ async fn drafted(
     at: (&RealmId, &ManagerId),
     change: &Change,
 ) -> Result<Result<(Arc<Remote>, u64), Failure>, Fault> {
+    let change = &saml::with_key(asker, at.0, change.clone()).await?;
     let look = |view: &View<'_>| Ok((draft(view, at, change, &asker.caller)?, view.now().0));
     Ok(match asker.view(Freshness::Linearizable, look).await? {
         (Ok(source), now_ms) => Ok((Remote::new(asker.services, &source)?, now_ms)),
@@ -108,7 +110,7 @@ async fn directory(remote: Arc<Remote>) -> Result<Findings, Fault> {
     Ok(findings)
 }
 
-async fn connection(remote: &Arc<Remote>) -> Result<Findings, Fault> {
+async fn connection(remote: &Arc<Remote>, now_ms: u64) -> Result<Findings, Fault> {
     let source = remote.source();
     if source.has_endpoint() {
         remote.try_endpoint().await?;
@@ -116,6 +118,9 @@ async fn connection(remote: &Arc<Remote>) -> Result<Findings, Fault> {
     if source.kind == Kind::Oidc {
         remote.try_credentials()?;
         remote.keys(&remote.discover().await?).await?;
+    }
+    if source.kind == Kind::Saml {
+        timeout(LONGEST, saml::test(remote, now_ms / 1000)).await.unwrap_or(Err(Fault::Timeout))?;
     }
     if source.kind != Kind::Ldap {
         return Ok(Findings::default());
@@ -130,7 +135,7 @@ async fn connection(remote: &Arc<Remote>) -> Result<Findings, Fault> {
 pub async fn test(asker: &Asker<'_>, at: (&RealmId, &ManagerId), change: &Change) -> Tried<Findings> {
     let found = async {
         match drafted(asker, at, change).await? {
-            Ok((remote, _)) => connection(&remote).await.map(Ok),
+            Ok((remote, now_ms)) => connection(&remote, now_ms).await.map(Ok),
             Err(refused) => Ok(Err(refused)),
         }
     };
@@ -144,7 +149,9 @@ pub async fn test(asker: &Asker<'_>, at: (&RealmId, &ManagerId), change: &Change
 pub async fn before_saving(asker: &Asker<'_>, at: (&RealmId, &ManagerId), change: &Change) -> Tried<()> {
     let found = async {
         match drafted(asker, at, change).await? {
-            Ok((remote, _)) if remote.source().is_on(setting::ENABLED) => connection(&remote).await.map(|_| Ok(())),
+            Ok((remote, now_ms)) if remote.source().is_on(setting::ENABLED) => {
+                connection(&remote, now_ms).await.map(|_| Ok(()))
+            }
             drafted => Ok(drafted.map(drop)),
         }
     };
@@ -167,7 +174,7 @@ async fn previewed(
             return nobody("it can't be asked without the person: give their claims as a JSON object");
         };
         let said = Said { claims: Claims::of_json(&claims), ..Said::default() };
-        (said, Vouched::of_claims(source, claims).filter(|_| source.kind.is_provider()).map(|vouched| vouched.account))
+        (said, Vouched::of_claims(source, claims).filter(|_| source.kind.is_oauth()).map(|vouched| vouched.account))
     };
     let mut person = match remote.mapping.person(&said) {
         Ok(person) => person,

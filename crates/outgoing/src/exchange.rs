@@ -15,6 +15,7 @@ use rustls::{ClientConfig, RootCertStore};
 use rustls_pki_types::CertificateDer;
 use rustls_pki_types::pem::PemObject as _;
 use tokio::net::TcpStream;
+use tokio::sync::mpsc;
 use tokio::time::timeout;
 use tokio_rustls::client::TlsStream;
 use url::Url;
@@ -36,14 +37,23 @@ pub struct Answer {
     pub body: Bytes,
 }
 
+/// What becomes of an answer's body.
+pub(crate) enum Reading {
+    /// Only the status counts, and the rest is not read.
+    None,
+    /// It is returned, if it has at most so many bytes.
+    Whole(usize),
+    /// It is handed on as it comes, for as long as somebody takes it.
+    Pieces(mpsc::Sender<Bytes>),
+}
+
 /// What is sent.
 pub(crate) struct Asked<'a> {
     pub(crate) method: Method,
     pub(crate) url: &'a Url,
     pub(crate) headers: HeaderMap,
     pub(crate) body: Bytes,
-    /// Bytes of the answer; `None`: only its status counts, and the rest is not read.
-    pub(crate) longest: Option<usize>,
+    pub(crate) reading: Reading,
     /// Which answers are no failures.
     pub(crate) succeeds: fn(StatusCode) -> bool,
     pub(crate) trust: Trust<'a>,
@@ -64,7 +74,7 @@ pub(crate) async fn connect(addresses: &[SocketAddr]) -> Result<TcpStream, io::E
 
 /// Sends a request, and reads the answer to its end if somebody wants it.
 pub(crate) async fn ask(stream: TlsStream<TcpStream>, asked: Asked<'_>) -> Result<Answer, FetchError> {
-    let Asked { method, url, headers, body, longest, succeeds, .. } = asked;
+    let Asked { method, url, headers, body, reading, succeeds, .. } = asked;
     let (mut sender, connection) = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await?;
     let path = url.query().map_or_else(|| url.path().to_owned(), |query| format!("{}?{query}", url.path()));
     let mut request = Request::new(Full::new(body));
@@ -79,8 +89,15 @@ pub(crate) async fn ask(stream: TlsStream<TcpStream>, asked: Asked<'_>) -> Resul
         if !succeeds(answer.status()) {
             return Err(FetchError::Status(answer.status()));
         }
-        let (parts, body) = answer.into_parts();
-        let Some(longest) = longest else {
+        let (parts, mut body) = answer.into_parts();
+        if let Reading::Pieces(pieces) = &reading {
+            while let Some(frame) = body.frame().await {
+                if pieces.send(frame?.into_data().unwrap_or_default()).await.is_err() {
+                    break;
+                }
+            }
+        }
+        let Reading::Whole(longest) = reading else {
             return Ok(Answer { status: parts.status, headers: parts.headers, body: Bytes::new() });
         };
         let body = Limited::new(body, longest).collect().await.map_err(|error| {

@@ -11,7 +11,7 @@ use http::{HeaderMap, HeaderValue, Method, StatusCode};
 use rustls::ClientConfig;
 use rustls_pki_types::ServerName;
 use tokio::net::{TcpStream, lookup_host};
-use tokio::sync::{OnceCell, Semaphore};
+use tokio::sync::{OnceCell, Semaphore, mpsc};
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use url::{Host, Url};
@@ -19,7 +19,7 @@ use woad_admission::Network;
 
 use crate::address::place;
 use crate::error::FetchError;
-use crate::exchange::{Answer, Asked, ask, client_config, connect};
+use crate::exchange::{Answer, Asked, Reading, ask, client_config, connect};
 use crate::slots::{Purpose, Slots};
 use crate::trust::Trust;
 
@@ -69,9 +69,22 @@ impl Outgoing {
     pub async fn get(&self, purpose: Purpose, url: &str, longest: usize) -> Result<Answer, FetchError> {
         let url = Url::parse(url).map_err(|_| FetchError::Address)?;
         let headers = HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/json, */*;q=0.5"))]);
-        let (longest, succeeds) = (Some(longest), |status: StatusCode| status == StatusCode::OK);
+        let (reading, succeeds) = (Reading::Whole(longest), |status: StatusCode| status == StatusCode::OK);
         let (method, body, trust) = (Method::GET, Bytes::new(), Trust::default());
-        self.send(purpose, Asked { method, url: &url, headers, body, longest, succeeds, trust }).await
+        self.send(purpose, Asked { method, url: &url, headers, body, reading, succeeds, trust }).await
+    }
+
+    /// Fetches SAML metadata, and hands them on as they come. The receiver limits their size: when it closes, the rest is not read.
+    ///
+    /// # Errors
+    /// See [`FetchError`]. Any other status than 200 is one.
+    pub async fn metadata(&self, url: &str, trust: Trust<'_>, pieces: mpsc::Sender<Bytes>) -> Result<(), FetchError> {
+        let url = Url::parse(url).map_err(|_| FetchError::Address)?;
+        let headers =
+            HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/samlmetadata+xml, */*;q=0.5"))]);
+        let (reading, succeeds) = (Reading::Pieces(pieces), |status: StatusCode| status == StatusCode::OK);
+        let asked = Asked { method: Method::GET, url: &url, headers, body: Bytes::new(), reading, succeeds, trust };
+        self.send(Purpose::Metadata, asked).await.map(drop)
     }
 
     /// Sends a request and reads its answer, whatever its status.
@@ -80,8 +93,8 @@ impl Outgoing {
     /// See [`FetchError`].
     pub async fn call(&self, purpose: Purpose, call: Call<'_>) -> Result<Answer, FetchError> {
         let Call { method, url, headers, body, longest, trust } = call;
-        let (url, longest) = (Url::parse(url).map_err(|_| FetchError::Address)?, Some(longest));
-        self.send(purpose, Asked { method, url: &url, headers, body, longest, succeeds: |_| true, trust }).await
+        let (url, reading) = (Url::parse(url).map_err(|_| FetchError::Address)?, Reading::Whole(longest));
+        self.send(purpose, Asked { method, url: &url, headers, body, reading, succeeds: |_| true, trust }).await
     }
 
     /// A connection for another protocol than https, whose servers on the internet are asked at these ports. The caller limits
@@ -116,8 +129,15 @@ impl Outgoing {
     pub async fn post(&self, purpose: Purpose, url: &str, headers: HeaderMap, body: Bytes) -> Result<(), FetchError> {
         let url = Url::parse(url).map_err(|_| FetchError::Address)?;
         let succeeds = |status: StatusCode| status.is_success();
-        let asked =
-            Asked { method: Method::POST, url: &url, headers, body, longest: None, succeeds, trust: Trust::default() };
+        let asked = Asked {
+            method: Method::POST,
+            url: &url,
+            headers,
+            body,
+            reading: Reading::None,
+            succeeds,
+            trust: Trust::default(),
+        };
         self.send(purpose, asked).await.map(drop)
     }
 

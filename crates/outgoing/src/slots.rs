@@ -19,17 +19,19 @@ pub enum Purpose {
     Webhooks,
     /// Providers at which people sign in, and services that tell their groups.
     IdentityManagers,
+    /// The metadata of federations, which are large.
+    Metadata,
 }
 
 impl Purpose {
     /// All of them.
-    pub const ALL: [Self; 3] = [Self::ClientKeys, Self::Webhooks, Self::IdentityManagers];
+    pub const ALL: [Self; 4] = [Self::ClientKeys, Self::Webhooks, Self::IdentityManagers, Self::Metadata];
 
     /// Requests that may be under way at once.
     #[must_use]
     pub const fn places(self) -> usize {
         match self {
-            Self::ClientKeys => 8,
+            Self::ClientKeys | Self::Metadata => 8,
             Self::Webhooks => 16,
             Self::IdentityManagers => 32,
         }
@@ -39,7 +41,7 @@ impl Purpose {
     #[must_use]
     pub const fn places_of_server(self) -> usize {
         match self {
-            Self::ClientKeys | Self::Webhooks => 2,
+            Self::ClientKeys | Self::Webhooks | Self::Metadata => 2,
             // Administrators name them, and everybody's sign-in may go through one.
             Self::IdentityManagers => 16,
         }
@@ -53,13 +55,15 @@ impl Purpose {
             Self::ClientKeys | Self::IdentityManagers => Duration::from_secs(5),
             // As long as the Standard Webhooks specification gives receivers.
             Self::Webhooks => Duration::from_secs(15),
+            // A hundred megabytes over a slow line.
+            Self::Metadata => Duration::from_secs(300),
         }
     }
 }
 
 /// See the module's documentation.
 pub(crate) struct Slots {
-    purposes: [Arc<Semaphore>; 3],
+    purposes: [Arc<Semaphore>; 4],
     /// Of each server that is being asked. Names cost nothing, so servers are told apart by their address.
     servers: Mutex<HashMap<(Purpose, Source), Arc<Semaphore>>>,
 }
@@ -83,11 +87,12 @@ impl Slots {
         let server = addresses.first().map_or(Source::Local, |address| Source::of(address.ip()));
         // Closed only with the process.
         let server = self.of(purpose, server).acquire_owned().await.map_err(io::Error::other)?;
-        let [client_keys, webhooks, identity_managers] = &self.purposes;
+        let [client_keys, webhooks, identity_managers, metadata] = &self.purposes;
         let all = match purpose {
             Purpose::ClientKeys => client_keys,
             Purpose::Webhooks => webhooks,
             Purpose::IdentityManagers => identity_managers,
+            Purpose::Metadata => metadata,
         };
         let purpose = Arc::clone(all).acquire_owned().await.map_err(io::Error::other)?;
         Ok(Slot { _server: server, _purpose: purpose })

@@ -94,7 +94,7 @@ endpoints! {
     TEST: Post "/v1/realms/{realm}/identity-managers/{manager}/test" [Optional TryManager];
     /// Show what an identity manager's settings make of a person, and save nothing.
     PREVIEW: Post "/v1/realms/{realm}/identity-managers/{manager}/preview" [Required TryManager];
-    /// Have the leader read a directory now.
+    /// Have the leader read a directory or SAML metadata now.
     SYNC: Post "/v1/realms/{realm}/identity-managers/{manager}/sync" [Optional Synchronise];
     /// List an identity manager's people.
     PEOPLE: Get "/v1/realms/{realm}/identity-managers/{manager}/people" {"after" "count"};

@@ -1,16 +1,17 @@
-//! Reads the directories that are due, and counts what needs attention at identity managers.
+//! Reads the directories and SAML metadata that are due, and counts what needs attention at identity managers.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
-use raft_store_core::{Abort, Freshness, View};
+use raft_store_core::{Abort, Freshness, StoreError, TxDecision, View};
 use tokio::task::JoinSet;
 use woad_directory::runs::{self, Plan};
-use woad_directory::{Source, attention};
+use woad_directory::saml::load;
+use woad_directory::{Kind, Source, attention};
 use woad_identity::{ManagerId, RealmId, realm};
-use woad_sources::{Asker, Remote, sync};
+use woad_sources::{Asker, Remote, saml, sync};
 
 use super::{Job, Work};
 
@@ -24,16 +25,23 @@ const COUNT_EVERY: Duration = Duration::from_secs(5);
 pub(super) struct Directories {
     /// They end when this node leads no more.
     runs: JoinSet<()>,
-    running: Arc<Mutex<BTreeSet<(RealmId, ManagerId)>>>,
+    progress: Arc<Mutex<Progress>>,
     counted: Option<Instant>,
 }
 
+#[derive(Clone, Default)]
+struct Progress {
+    running: BTreeSet<(RealmId, ManagerId)>,
+    /// When the last run of each came to its end.
+    ended: BTreeMap<(RealmId, ManagerId), Instant>,
+}
+
 /// A directory that is being read, until this is dropped.
-struct Running(Arc<Mutex<BTreeSet<(RealmId, ManagerId)>>>, (RealmId, ManagerId));
+struct Running(Arc<Mutex<Progress>>, (RealmId, ManagerId));
 
 impl Drop for Running {
     fn drop(&mut self) {
-        self.0.lock().remove(&self.1);
+        self.0.lock().running.remove(&self.1);
     }
 }
 
@@ -45,16 +53,35 @@ fn all(view: &View<'_>) -> Result<Vec<Source>, Abort> {
     Ok(all)
 }
 
-async fn run(work: Work, remote: Arc<Remote>, plan: Plan, _running: Running) {
+async fn run(work: Work, remote: Arc<Remote>, plan: Plan, running: Running) {
     let asker = Asker { services: &work.services, request: work.request(), caller: work.caller() };
-    match sync::run(&asker, &remote, &plan).await {
-        Ok(_) => work.done(),
+    let done = match remote.source().kind {
+        Kind::Saml => saml::load(&asker, &remote, &plan, &work.folder).await,
+        _ => sync::run(&asker, &remote, &plan).await,
+    };
+    match done {
+        Ok(_) => {
+            running.0.lock().ended.insert(running.1.clone(), Instant::now());
+            work.done();
+        }
         Err(error) => {
             let (realm, manager) = (&remote.source().realm, &remote.source().id);
-            tracing::warn!(%realm, %manager, %error, "a directory was not read to its end; it is tried again");
+            tracing::warn!(%realm, %manager, %error, "an identity manager was not read to its end; it is tried again");
             work.failed();
         }
     }
+}
+
+/// Removes the institutes of sources that no identity manager names any more.
+async fn sweep(work: &Work) -> Result<(), StoreError> {
+    while !work.is_over() {
+        let keys = work.store().view(&work.request(), Freshness::Local, load::orphans).await?.answer;
+        if keys.is_empty() {
+            break;
+        }
+        work.store().transact(&work.request(), |tx| load::remove_orphans(tx, &keys).map(TxDecision::Commit)).await?;
+    }
+    Ok(())
 }
 
 impl Job for Directories {
@@ -64,14 +91,16 @@ impl Job for Directories {
     async fn round(&mut self, work: &Work) {
         while self.runs.try_join_next().is_some() {}
         // Before the view: a run that ends in between must not seem due once more.
-        let running = self.running.lock().clone();
+        let Progress { running, ended } = self.progress.lock().clone();
         let counts = self.counted.is_none_or(|at| at.elapsed() >= COUNT_EVERY);
         let look = |view: &View<'_>| {
             let (mut due, mut needs) = (Vec::new(), 0);
             for source in all(view)? {
                 needs += if counts { attention(view, &source)?.len() } else { 0 };
                 let key = (source.realm.clone(), source.id.clone());
-                if let Some(plan) = runs::due(view, &source)?.filter(|_| !running.contains(&key)) {
+                let plan =
+                    runs::due(view, &source)?.or(load::due(view, &source, ended.get(&key).map(Instant::elapsed))?);
+                if let Some(plan) = plan.filter(|_| !running.contains(&key)) {
                     due.extend(Remote::get(&work.services, view, &key.0, &key.1)?.map(|remote| (key, remote, plan)));
                 }
             }
@@ -82,10 +111,13 @@ impl Job for Directories {
         if counts {
             self.counted = Some(Instant::now());
             work.metrics.manager_warnings.set(i64::try_from(needs).unwrap_or(i64::MAX));
+            if sweep(work).await.is_err() {
+                work.failed();
+            }
         }
         for (key, remote, plan) in due.into_iter().take(AT_ONCE.saturating_sub(running.len())) {
-            self.running.lock().insert(key.clone());
-            self.runs.spawn(run(work.clone(), remote, plan, Running(Arc::clone(&self.running), key)));
+            self.progress.lock().running.insert(key.clone());
+            self.runs.spawn(run(work.clone(), remote, plan, Running(Arc::clone(&self.progress), key)));
         }
     }
 }

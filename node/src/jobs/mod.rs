@@ -26,6 +26,7 @@ mod usage_rules;
 mod uses;
 mod work;
 
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -84,7 +85,7 @@ pub async fn run(
     member: Arc<dyn Member>,
     backups: Option<Arc<Backups>>,
     metrics: JobMetrics,
-    post: Arc<Post>,
+    (post, folder): (Arc<Post>, PathBuf),
     stop: CancellationToken,
 ) {
     let lists = tokio::spawn(listings::run(services.clone(), stop.clone()));
@@ -92,7 +93,7 @@ pub async fn run(
     let own = member.control().status().node.0;
     let counting = tokio::spawn(figures::run(services.clone(), own, stop.clone()));
     let leads = || member.health().leader == Some(own);
-    let work = Work { backups, ..Work::new(services, own, metrics, post, stop) };
+    let work = Work { backups, folder, ..Work::new(services, own, metrics, post, stop) };
     let settling = tokio::spawn(outbox::settle_own(work.of(outbox::Outbox::NAME, &work.stop)));
     lead::follow(JOBS, leads, &work).await;
     work.post.finish(DRAIN).await;

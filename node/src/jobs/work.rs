@@ -1,5 +1,6 @@
 //! What a job works with.
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use raft_store_core::{Request, Store};
@@ -22,6 +23,8 @@ pub(super) struct Work {
     pub(super) backups: Option<Arc<Backups>>,
     /// What messages are sent with.
     pub(super) post: Arc<Post>,
+    /// Where large files are kept for a while: the data folder.
+    pub(super) folder: PathBuf,
     /// The job's name.
     pub(super) job: &'static str,
     pub(super) stop: CancellationToken,
@@ -35,7 +38,7 @@ impl Work {
         post: Arc<Post>,
         stop: CancellationToken,
     ) -> Self {
-        Self { services, node, metrics, backups: None, post, job: "", stop }
+        Self { services, node, metrics, backups: None, post, folder: PathBuf::new(), job: "", stop }
     }
 
     /// The same for one job, until this node leads no more.

@@ -261,7 +261,7 @@ async fn start(
     let refusals = part.lifecycle.services().map(recording);
     let keep = |backups: Arc<Backups>| backups.keep_schedule(Arc::clone(&member), part.metrics.backups.clone());
     let backups = part.lifecycle.backups().map(keep).transpose().map_err(RunError::Threads)?;
-    let jobs = start_jobs(part, member);
+    let jobs = start_jobs(part, member, config.node.data_dir.clone());
     part.status.phases.enter(Phase::Running)?;
     drop(waits);
     supervisor::ready("serves");
@@ -269,7 +269,7 @@ async fn start(
     Ok(Serving { https, voms, jobs, refusals, backups })
 }
 
-fn start_jobs(part: &listeners::Shared, member: Arc<dyn Member>) -> Jobs {
+fn start_jobs(part: &listeners::Shared, member: Arc<dyn Member>, folder: std::path::PathBuf) -> Jobs {
     let stop = CancellationToken::new();
     let metrics = part.metrics.jobs.clone();
     let services = part.lifecycle.services();
@@ -281,7 +281,7 @@ fn start_jobs(part: &listeners::Shared, member: Arc<dyn Member>) -> Jobs {
             member,
             part.lifecycle.backups(),
             metrics,
-            Arc::clone(&part.post),
+            (Arc::clone(&part.post), folder),
             stop.clone(),
         )),
         None => tokio::spawn(async {}),

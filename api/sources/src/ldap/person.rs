@@ -80,7 +80,7 @@ pub(crate) fn said(source: &Source, entry: Entry, mut groups: Vec<String>, now_m
     let name = |dn: &String| Some(parts_of(dn).first()?.split_once('=')?.1.to_owned());
     groups.extend(entry.all(source.text(setting::GROUPS_FROM)).iter().filter_map(name));
     let disabled = source.is_on(setting::ACTIVE_DIRECTORY) && entry.is_disabled(now_ms);
-    Said { claims: entry.into_claims(), groups: Some(groups), disabled }
+    Said { id: None, claims: entry.into_claims(), groups: Some(groups), disabled }
 }
 
 async fn find(remote: &Remote, connection: &mut Connection, wanted: &Wanted) -> Result<Option<Entry>, Fault> {

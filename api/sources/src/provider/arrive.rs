@@ -12,7 +12,7 @@ use crate::write::{Asker, Mode};
 /// Somebody who has proved an account at the provider.
 pub enum Welcome {
     /// It is linked to an account here, which is up to date.
-    Known(Vouched),
+    Known(Box<Vouched>),
     /// It is linked to none, or is to be linked to the account that they are signed in to.
     Stranger(Arrival),
 }
@@ -32,20 +32,23 @@ pub enum NotWelcome {
     /// They don't meet the manager's rule of who may come in.
     #[error("the rule of who may come in is not met")]
     Rule,
+    /// Their identifiers at an institute are those of different people.
+    #[error("the identifiers lead to different people: the audit log names the accounts")]
+    Ambiguous,
     /// The provider, or our own store, failed.
     #[error(transparent)]
     Fault(#[from] Fault),
 }
 
-async fn receive(
+/// Writes what a provider says of somebody, unless they only want to link their account there.
+pub(crate) async fn receive(
     asker: &Asker<'_>,
     remote: &Remote,
     realm: &Realm,
-    (vouched, links): (Vouched, bool),
+    (vouched, said, links): (Vouched, Said, bool),
     read_ms: u64,
 ) -> Result<Welcome, NotWelcome> {
     let (source, account) = (remote.source(), &vouched.account);
-    let said = Said { claims: Claims::of_json(&vouched.claims), ..Said::default() };
     let note_groups = |too_many| {
         asker.transact(source, Mode::Write, move |tx, _| {
             provider::note_missing_groups(tx, (source, account), too_many, &asker.caller)
@@ -74,7 +77,7 @@ async fn receive(
     match reception {
         _ if !person.active => Err(NotWelcome::Rule),
         Reception::Stranger => Ok(Welcome::Stranger(Arrival::new(source, &vouched, &person))),
-        Reception::Linked | Reception::Taken => Ok(Welcome::Known(vouched)),
+        Reception::Linked | Reception::Taken => Ok(Welcome::Known(Box::new(vouched))),
     }
 }
 
@@ -94,13 +97,20 @@ pub async fn arrive(
         let now_ms = asker.view(Freshness::Local, |view| Ok(view.now().0)).await?;
         let redirect_uri = provider::redirect_uri(realm, remote.source());
         let vouched = remote.redeem(&metadata, departure, (code, &redirect_uri), now_ms / 1000).await?;
-        receive(asker, remote, realm, (vouched, departure.links), now_ms).await
+        let said = Said { claims: Claims::of_json(&vouched.claims), ..Said::default() };
+        receive(asker, remote, realm, (vouched, said, departure.links), now_ms).await
     };
-    let welcome = Box::pin(welcome).await;
-    match &welcome {
-        Ok(_) => remote.count("sign_in", "done"),
-        Err(NotWelcome::Fault(fault)) => remote.failed("sign_in", fault),
-        Err(_) => remote.count("sign_in", "refused"),
+    remote.counted(Box::pin(welcome).await)
+}
+
+impl Remote {
+    /// Counts how a sign-in there went.
+    pub(crate) fn counted(&self, welcome: Result<Welcome, NotWelcome>) -> Result<Welcome, NotWelcome> {
+        match &welcome {
+            Ok(_) => self.count("sign_in", "done"),
+            Err(NotWelcome::Fault(fault)) => self.failed("sign_in", fault),
+            Err(_) => self.count("sign_in", "refused"),
+        }
+        welcome
     }
-    welcome
 }

@@ -78,7 +78,7 @@ impl Remote {
     #[must_use]
     pub fn seems_down(self: &Arc<Self>) -> bool {
         let known = self.discovered.known.lock().clone();
-        if known.is_due() && self.discovered.asking.try_lock().is_ok() {
+        if self.source().kind.is_oauth() && known.is_due() && self.discovered.asking.try_lock().is_ok() {
             let remote = Arc::clone(self);
             tokio::spawn(async move { drop(remote.metadata().await) });
         }

@@ -9,4 +9,5 @@ mod redeem;
 pub use arrive::{NotWelcome, Welcome, arrive};
 pub use introspection::{Trusted, introspect, trusted_for};
 
+pub(crate) use arrive::receive;
 pub(crate) use discovery::Discovered;

@@ -1,0 +1,13 @@
+//! SAML institutes: fetching their metadata, and receiving people from them.
+
+mod arrive;
+mod download;
+mod kept;
+mod load;
+
+pub use arrive::arrive;
+pub use kept::with_key;
+pub use load::load;
+
+pub(crate) use download::test;
+pub(crate) use kept::Kept;
