@@ -67,16 +67,21 @@ async fn providers(services: Services, call: PublicCall) -> Result<Json<Vec<Prov
             visible: source.is_on(setting::BUTTON),
         },
     };
-    Ok(Json(all.answer.into_iter().map(shown).collect()))
+    Ok(Json(all.answer.into_iter().filter(|source| source.kind.is_oauth()).map(shown).collect()))
 }
 
-/// Woad has no sign-in by SAML.
+/// Each identity manager has a button of its own instead.
 async fn nothing(_: Services, _: PublicCall) -> Result<Json<Vec<Button>>, IamError> {
     Ok(Json(Vec::new()))
 }
 
-async fn button(_: Services, _: PublicCall) -> Result<Json<Button>, IamError> {
-    Ok(Json(Button { text: "Sign in with SAML".to_owned(), style: "btn-login", visible: false }))
+async fn button(services: Services, call: PublicCall) -> Result<Json<Button>, IamError> {
+    let request = call.context.request();
+    let all = services.store.view(&request, Freshness::Local, |view| Source::providers(view, &call.realm.key)).await?;
+    let federation =
+        all.answer.iter().find(|source| source.is_on(setting::FEDERATION) && source.is_on(setting::BUTTON));
+    let text = federation.map_or("Sign in with SAML", Source::name).to_owned();
+    Ok(Json(Button { text, style: "btn-login", visible: federation.is_some() }))
 }
 
 async fn privacy_policy(_: Services, call: PublicCall) -> Result<Json<Link>, IamError> {

@@ -76,10 +76,34 @@ use woad_frame::{
 };
 use woad_http::{Answers, Route, Routes, Services, Shape, edge};
 
+use crate::login::provider::saml;
+
+/// Those by which people sign in elsewhere.
+fn of_providers() -> Routes<Services> {
+    Routes::new(Shape::OAuth)
+        .with(Route::get("/login/with/{id}", login::provider::depart))
+        .with(Route::get("/login/with/{id}/back", login::provider::back))
+        .with(Route::post("/login/with/{id}/back", login::provider::posted))
+        .with(Route::get("/openid_connect_login", login::provider::common))
+        .with(Route::post("/openid_connect_login", login::provider::posted))
+        .with(Route::get("/login/with/{id}/institutes", saml::choose))
+        .with(Route::get("/saml/login", saml::indigo_login))
+        .with(Route::get("/saml/discovery", saml::indigo_login))
+        .with(Route::get("/saml/idps", saml::list))
+        .with(Route::get("/saml/SSO", saml::back))
+        .with(Route::post("/saml/SSO", saml::posted))
+        .with(Route::get("/saml/logout", logout::show))
+        .with(Route::get("/saml/SingleLogout", saml::logout_redirected))
+        .with(Route::post("/saml/SingleLogout", saml::logout_posted))
+        .with(Route::get("/saml/metadata", saml::metadata))
+        .with(Route::get("/saml/metadata/{id}", saml::metadata))
+        .with(Route::get("/login/welcome", login::provider::welcome))
+}
+
 /// Every route, with what it requires.
 #[must_use]
 pub fn routes() -> Routes<Services> {
-    Routes::new(Shape::OAuth)
+    of_providers()
         .with(Route::get("/", home::handle))
         .with(Route::get("/login", login::show))
         .with(Route::post("/login", login::submit))
@@ -89,12 +113,6 @@ pub fn routes() -> Routes<Services> {
         .with(Route::post("/login/profile", login::complete_profile))
         .with(Route::get("/login/rules", login::show_rules))
         .with(Route::post("/login/rules", login::sign_rules))
-        .with(Route::get("/login/with/{id}", login::provider::depart))
-        .with(Route::get("/login/with/{id}/back", login::provider::back))
-        .with(Route::post("/login/with/{id}/back", login::provider::posted))
-        .with(Route::get("/openid_connect_login", login::provider::common))
-        .with(Route::post("/openid_connect_login", login::provider::posted))
-        .with(Route::get("/login/welcome", login::provider::welcome))
         .with(Route::get("/login/step-up", factor::step_up))
         .with(Route::get("/login/factor", factor::show))
         .with(Route::post("/login/factor", factor::submit))

@@ -18,6 +18,7 @@ use woad_identity::{client, csrf};
 
 use crate::error::PageError;
 use crate::html::around;
+use crate::login::provider::saml;
 use crate::pending::Onwards;
 use crate::shell::Shell;
 use crate::visit::Visit;
@@ -69,10 +70,9 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
     let visit = Visit::new(services, call);
     let Seen { logout, session } =
         visit.view(Freshness::Linearizable, |view| seen(&visit, view, &visit.call.query)).await?;
-    let Some(session) = session else { return Ok(leave(&logout)) };
+    let Some(session) = session else { return Ok(cleared(page::see_other(next(&logout)))) };
     if logout.user == Some(session.user().key.1) {
-        end(&visit, &session).await?;
-        return Ok(leave(&logout));
+        return end(&visit, &session, next(&logout)).await;
     }
     let template = visit.view(Freshness::Local, |view| template(&visit, view, &logout, &session)).await?;
     Ok(page::show_leading(StatusCode::OK, &template, logout.redirect.is_some()))
@@ -114,13 +114,11 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     if !own {
         return Err(visit.fail(PageFault::Forged));
     }
-    if let Some(session) = &session {
-        end(&visit, session).await?;
+    let next = onwards.map_or_else(|| next(&logout).to_owned(), |onwards| onwards.there());
+    match &session {
+        Some(session) => end(&visit, session, &next).await,
+        None => Ok(cleared(page::see_other(&next))),
     }
-    Ok(match onwards {
-        Some(onwards) => cleared(page::see_other(&onwards.there())),
-        None => leave(&logout),
-    })
 }
 
 /// Redirects to `GET /logout` with the same parameters. An ID token that is too long for a URL is replaced by a short
@@ -143,17 +141,17 @@ async fn by_get(visit: &Visit) -> Result<Response, PageError> {
     Ok(page::see_other(&format!("/logout?{query}")))
 }
 
-/// Ends the session, unless it has ended meanwhile.
-async fn end(visit: &Visit, session: &LiveSession) -> Result<(), PageError> {
+/// Ends the session, unless it has ended meanwhile, and leads to `next`: by way of its institute, if it began at one.
+async fn end(visit: &Visit, session: &LiveSession, next: &str) -> Result<Response, PageError> {
     let caller = visit.call.caller(Some(session));
     let realm = &visit.call.realm.key;
     let _already_over = visit.transact(|tx| session::sign_out(tx, realm, session.hash(), &caller)).await?;
-    Ok(())
+    Ok(cleared(saml::farewell(visit, session, next).await?.unwrap_or_else(|| page::see_other(next))))
 }
 
-/// Clears the session cookie, and redirects to where the client wants the browser, else to the login page.
-fn leave(logout: &Logout) -> Response {
-    cleared(page::see_other(logout.redirect.as_ref().map_or("/login?done=logout", |url| url.as_str())))
+/// Where the client wants the browser, else the login page.
+fn next(logout: &Logout) -> &str {
+    logout.redirect.as_ref().map_or("/login?done=logout", |url| url.as_str())
 }
 
 /// The response, which now also clears the session cookie.

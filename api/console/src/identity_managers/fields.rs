@@ -76,6 +76,20 @@ const WORDS: &[&str] = &[
     "idm-set-equal-names",
     "idm-set-equal-addresses",
     "idm-set-move-from",
+    "idm-set-metadata",
+    "idm-set-metadata-urls",
+    "idm-set-mdq-url",
+    "idm-set-metadata-certificates",
+    "idm-set-federation",
+    "idm-set-institutes",
+    "idm-set-categories",
+    "idm-set-entity-id",
+    "idm-set-saml-key",
+    "idm-set-name-id",
+    "idm-set-authn-contexts",
+    "idm-set-single-logout",
+    "idm-set-assurance-from",
+    "idm-choice-any",
     "idm-choice-own",
     "idm-choice-create",
     "idm-choice-register",
@@ -103,7 +117,8 @@ pub(super) fn words(lang: Lang, prefix: &str, name: &str) -> String {
 }
 
 fn has_lines(one: &Setting) -> bool {
-    matches!(one.value, Type::Lines | Type::Pem) || [setting::PRIVATE_KEY, setting::ENDPOINT_IDENTITY].contains(&one)
+    matches!(one.value, Type::Lines | Type::Pem | Type::Xml)
+        || [setting::PRIVATE_KEY, setting::SAML_KEY, setting::ENDPOINT_IDENTITY].contains(&one)
 }
 
 /// The name of its field. A page that keeps what was typed leaves out those with `secret` in theirs.
@@ -140,7 +155,11 @@ impl Stored {
     /// A field with what was typed, if the form was sent. No secret is ever written into a page.
     pub(super) fn input(&self, lang: Lang, setting: &Setting, form: &Form) -> Input {
         let (id, label) = (id(setting), words(lang, "idm-set-", setting.name));
-        let line = Input { required: false, max: 32_768, ..Input::line(&id, label, "off") };
+        let line = Input {
+            required: false,
+            max: if setting.value == Type::Xml { 131_072 } else { 32_768 },
+            ..Input::line(&id, label, "off")
+        };
         let typed = match setting.value {
             _ if has_lines(setting) => Typed::Lines,
             Type::Switch => Typed::Tick,

@@ -14,11 +14,12 @@ use woad_frame::outcome::Outcome;
 use woad_frame::page;
 use woad_frame::shell::Shell;
 use woad_frame::visitor::Visitor;
-use woad_http::page::{PageCall, PageFault};
+use woad_http::page::{PageCall, PageFault, UploadCall};
 use woad_http::{Form, Services};
 use woad_identity::access::Right;
 use woad_identity::text::trimmed;
 use woad_identity::{ManagerId, discovery};
+use woad_sources::saml;
 use woad_sources::trial::{self, Failure};
 
 use super::fields::{self, Stored};
@@ -83,7 +84,7 @@ impl Sheet {
             action: format!("{LIST}/new"),
             back: LIST.to_owned(),
             hidden: (PRESET, preset.id.to_owned()),
-            redirect_uri: preset.kind.is_provider().then(|| discovery::endpoint(issuer, "/login/with/ID/back")),
+            redirect_uri: preset.kind.is_oauth().then(|| discovery::endpoint(issuer, "/login/with/ID/back")),
             stored: Stored { kind: preset.kind, values, secrets: Vec::new() },
             asks: [setting::NAME].iter().chain(preset.asks).copied().collect(),
             is_new: true,
@@ -129,7 +130,10 @@ impl Sheet {
             setting::ENDPOINT_PASSWORD,
         ];
         let asked = |setting: &&Setting| {
-            let required = !optional.contains(setting) && (self.is_new || setting.value != setting::Type::Secret);
+            let is_alternative = self.asks.contains(&setting::METADATA);
+            let required = !optional.contains(setting)
+                && !is_alternative
+                && (self.is_new || setting.value != setting::Type::Secret);
             Input { required, ..self.stored.input(lang, setting, form) }
         };
         let inputs = self.is_new.then(|| id.typed_in(form)).into_iter().chain(self.asks.iter().map(asked)).collect();
@@ -203,8 +207,8 @@ pub(super) async fn show_new(services: Services, call: PageCall) -> Result<Respo
     Ok(page::show_console(StatusCode::OK, &KindsTemplate { shell: shell.await?, kinds: Kind::ALL.map(of).into() }))
 }
 
-pub(super) async fn create(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
+pub(super) async fn create(services: Services, call: UploadCall) -> Result<Response, PageError> {
+    let visitor = Visitor::sending(services, call.page).await?;
     let (form, preset) = (visitor.form(), visitor.form().get(PRESET).unwrap_or_default());
     let sheet = Sheet::of_preset(&visitor, preset).ok_or_else(|| visitor.visit.fail(PageFault::Stale))?;
     if visitor.only_shows() {
@@ -216,6 +220,8 @@ pub(super) async fn create(services: Services, call: PageCall) -> Result<Respons
             .await;
     };
     let change = Change { preset: Some(preset.to_owned()), values: sheet.stored.changes(form), if_revision: None };
+    let change =
+        saml::with_key(&asker(&visitor), visitor.realm(), change).await.map_err(|error| visitor.visit.store(error))?;
     sheet.save(&visitor, &id, &change).await
 }
 
@@ -224,8 +230,8 @@ pub(super) async fn show_change(services: Services, call: PageCall) -> Result<Re
     Sheet::of_manager(&visitor, named(&visitor).await?.1).draw(&visitor, Said::default()).await
 }
 
-pub(super) async fn change(services: Services, call: PageCall) -> Result<Response, PageError> {
-    let visitor = Visitor::sending(services, call).await?;
+pub(super) async fn change(services: Services, call: UploadCall) -> Result<Response, PageError> {
+    let visitor = Visitor::sending(services, call.page).await?;
     let (id, manager) = named(&visitor).await?;
     let (sheet, form) = (Sheet::of_manager(&visitor, manager), visitor.form());
     if visitor.only_shows() {

@@ -48,6 +48,7 @@ pub(crate) fn warnings(lang: Lang, manager: &Status) -> Vec<String> {
         Attention::NoKey => lang.text("idm-no-key"),
         Attention::Waiting { people } => lang.with("idm-waiting", "count", people),
         Attention::SyncFailed => lang.text("idm-sync-failed"),
+        Attention::MetadataFailed => lang.text("idm-metadata-failed"),
     };
     manager.attention.iter().map(words).collect()
 }

@@ -14,7 +14,7 @@ use woad_frame::{moment, page};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::access::Right;
-use woad_identity::idm::Report;
+use woad_identity::idm::{Feed, Report};
 
 use super::{fields, href, kind, named, warnings};
 
@@ -47,6 +47,25 @@ struct ManagerTemplate {
     account: Vec<[String; 3]>,
     manager: Status,
     brought: Brought,
+}
+
+/// Of a load of metadata, which is kept only if somebody asked for it or it found something new.
+fn last_load(lang: Lang, report: &Report, feeds: &[Feed]) -> (String, Vec<(String, String)>) {
+    let number = |count: u64| lang.number(usize::try_from(count).unwrap_or(usize::MAX));
+    let counts = [
+        ("idm-count-institutes", report.read),
+        ("idm-count-added", report.created),
+        ("idm-count-changed", report.changed),
+        ("idm-count-removed", report.removed),
+        ("idm-count-left-out", report.left_out),
+    ];
+    let counts =
+        counts.into_iter().filter(|(_, count)| *count != 0).map(|(key, count)| (lang.text(key), number(count)));
+    let ends = feeds.iter().filter(|feed| feed.valid_until_ms != 0).map(|feed| {
+        (feed.url.clone(), lang.with("idm-feed-until", "time", moment::minute(lang, feed.valid_until_ms).words))
+    });
+    let key = if report.dry_run { "idm-last-dry-run" } else { "idm-last-change" };
+    (lang.with(key, "time", moment::minute(lang, report.ended_ms).words), counts.chain(ends).collect())
 }
 
 fn last(lang: Lang, report: &Report) -> (String, Vec<(String, String)>) {
@@ -107,12 +126,16 @@ pub(super) async fn draw(visitor: &Visitor, manager: Status, brought: Brought) -
         setting::BASE,
         setting::ISSUER,
         setting::CLIENT_ID,
+        setting::ENTITY_ID,
+        setting::METADATA_URLS,
+        setting::MDQ_URL,
         setting::ENDPOINT,
         setting::GROUP_PARENT,
     ];
     let own = [
         ("idm-id", Some(&manager.id)),
-        ("idm-redirect-uri", manager.redirect_uri.as_ref()),
+        ("idm-redirect-uri", manager.redirect_uri.as_ref().filter(|_| manager.metadata_url.is_none())),
+        ("idm-metadata-url", manager.metadata_url.as_ref()),
         ("idm-scim-url", manager.scim_url.as_ref()),
     ];
     let own = own.into_iter().filter_map(|(key, value)| Some((lang.text(key), value?.clone())));
@@ -124,7 +147,10 @@ pub(super) async fn draw(visitor: &Visitor, manager: Status, brought: Brought) -
         kind: kind(lang, manager.kind),
         warnings: warnings(lang, &manager),
         facts: own.chain(facts.into_iter().filter_map(fact)).filter(|(_, value)| !value.is_empty()).collect(),
-        last: manager.sync.as_ref().and_then(|sync| sync.last.as_ref()).map(|report| last(lang, report)),
+        last: manager.sync.as_ref().and_then(|sync| {
+            let report = sync.last.as_ref()?;
+            Some(if manager.metadata_url.is_some() { last_load(lang, report, &sync.feeds) } else { last(lang, report) })
+        }),
         keys: manager.keys.iter().map(|one| key(lang, one)).collect(),
         account: brought.preview.iter().flatten().flat_map(|preview| account(lang, preview)).collect(),
         manager,

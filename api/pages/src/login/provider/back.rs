@@ -1,12 +1,13 @@
 //! `/login/with/{id}/back` and `/openid_connect_login`: a provider's answer.
 
 use std::fmt::Display;
+use std::sync::Arc;
 
 use axum::response::Response;
 use http::header::SET_COOKIE;
 use raft_store_core::{Freshness, TxDecision, View};
 use woad_directory::provider::{self, Answered, Departure, TokenFault, Vouched};
-use woad_directory::{NotAdmitted, Source};
+use woad_directory::{Kind, NotAdmitted, Source};
 use woad_frame::address;
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::{PageCall, PageFault};
@@ -43,7 +44,7 @@ pub(crate) async fn common(services: Services, call: PageCall) -> Result<Respons
     Ok(there.unwrap_or_else(|| page::see_other("/login")))
 }
 
-fn refuse(visit: &Visit, source: &Source, going: &str, failure: Failure, reason: &dyn Display) -> Response {
+pub(super) fn refuse(visit: &Visit, source: &Source, going: &str, failure: Failure, reason: &dyn Display) -> Response {
     let manager = &source.id;
     tracing::info!("@type" = REFUSED_SIGN_IN, category = "AUTHENTICATION", %manager, %reason, "sign-in at a provider refused");
     if failure == Failure::Down {
@@ -62,7 +63,7 @@ async fn enter(visit: &Visit, source: &Source, vouched: &Vouched, going: &str) -
     let (caller, device) = (visit.call.caller(None), visit.call.cookie(cookie::DEVICE));
     let done = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(Ok(None))) };
-        provider::enter(tx, &realm, (source, &vouched.account), &new, device, &caller)
+        provider::enter(tx, &realm, (source, vouched), &new, device, &caller)
     });
     let progress = match done.await? {
         Ok(progress) => progress.ok_or_else(|| visit.fail(PageFault::Stale))?,
@@ -93,7 +94,19 @@ async fn answer(visit: &Visit, remote: &Remote, departure: &Departure) -> Result
         ));
     };
     let asker = Asker::of(&visit.services, &visit.call.context);
-    let why = match arrive(&asker, (remote, &realm.row), departure, (answered, code)).await {
+    conclude(visit, source, (departure, going), arrive(&asker, (remote, &realm.row), departure, (answered, code)).await)
+        .await
+}
+
+/// Leads somebody on who is back from a provider: into a session, to registration, or to the reason why not.
+pub(super) async fn conclude(
+    visit: &Visit,
+    source: &Source,
+    (departure, going): (&Departure, &str),
+    welcome: Result<Welcome, NotWelcome>,
+) -> Result<Response, PageError> {
+    let realm = &visit.call.realm;
+    let why = match welcome {
         Ok(Welcome::Known(vouched)) => return enter(visit, source, &vouched, going).await,
         Ok(Welcome::Stranger(arrival)) => {
             let kept = visit.view(Freshness::Local, |view| arrival.write(view, &realm.key)).await?;
@@ -108,25 +121,36 @@ async fn answer(visit: &Visit, remote: &Remote, departure: &Departure) -> Result
         NotWelcome::Fault(_) => Failure::Down,
         NotWelcome::Rule => Failure::Rule,
         NotWelcome::Claims(NotAdmitted::Overage(_)) => Failure::Groups,
+        NotWelcome::Claims(NotAdmitted::NoId(_)) if source.kind == Kind::Saml => Failure::NoIdentifier,
+        NotWelcome::Ambiguous => Failure::Ambiguous,
         NotWelcome::Token(TokenFault::Issuer(_)) => Failure::Tenant,
         NotWelcome::Answer(_) | NotWelcome::Token(_) | NotWelcome::Claims(_) => Failure::Invalid,
     };
     Ok(refuse(visit, source, going, failure, &why))
 }
 
+/// What this browser keeps of its way to a provider of these kinds.
+pub(super) async fn departed(visit: &Visit, kinds: fn(Kind) -> bool) -> Result<(Departure, Arc<Remote>), PageError> {
+    let (realm, kept) = (&visit.call.realm.key, visit.call.cookie(cookie::DEPARTURE).unwrap_or_default());
+    let look = |view: &View<'_>| {
+        let Some((departure, source)) = Departure::open(view, realm, kept)?.filter(|(_, source)| kinds(source.kind))
+        else {
+            return Ok(None);
+        };
+        Ok(Remote::get(&visit.services, view, realm, &source.id)?.map(|remote| (departure, remote)))
+    };
+    visit.view(Freshness::Linearizable, look).await?.ok_or_else(|| visit.fail(PageFault::Stale))
+}
+
+/// The response, which now also makes the browser forget that.
+pub(super) fn without_departure(mut response: Response) -> Response {
+    response.headers_mut().extend(cookie::DEPARTURE.clear().map(|cookie| (SET_COOKIE, cookie)));
+    response
+}
+
 /// An answer counts only in the browser that went for it, and only once.
 pub(crate) async fn back(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
-    let (realm, kept) = (&visit.call.realm.key, visit.call.cookie(cookie::DEPARTURE).unwrap_or_default());
-    let look = |view: &View<'_>| {
-        let Some((departure, source)) = Departure::open(view, realm, kept)? else { return Ok(None) };
-        Ok(Remote::get(&visit.services, view, realm, &source.id)?.map(|remote| (departure, remote)))
-    };
-    let (departure, remote) =
-        visit.view(Freshness::Linearizable, look).await?.ok_or_else(|| visit.fail(PageFault::Stale))?;
-    let mut response = Box::pin(answer(&visit, &remote, &departure)).await?;
-    if let Some(cleared) = cookie::DEPARTURE.clear() {
-        response.headers_mut().append(SET_COOKIE, cleared);
-    }
-    Ok(response)
+    let (departure, remote) = departed(&visit, Kind::is_oauth).await?;
+    Ok(without_departure(Box::pin(answer(&visit, &remote, &departure)).await?))
 }

@@ -13,13 +13,14 @@ use woad_http::{Services, cookie};
 use woad_sources::Remote;
 
 use super::failure::Failure;
+use super::saml;
 use crate::error::PageError;
 use crate::page;
 use crate::pending::Onwards;
 use crate::visit::Visit;
 
 /// Says that the account there is to be linked to the one that is signed in.
-const LINK: &str = "link";
+pub(super) const LINK: &str = "link";
 
 /// The way to a provider.
 pub(crate) struct Button {
@@ -29,7 +30,7 @@ pub(crate) struct Button {
     pub(crate) warning: Option<String>,
 }
 
-fn path(source: &Source) -> String {
+pub(super) fn path(source: &Source) -> String {
     format!("/login/with/{}", source.id)
 }
 
@@ -49,7 +50,7 @@ pub(crate) fn buttons(visit: &Visit, read: &impl Read, going: Option<&str>) -> R
     Ok(Remote::enabled(&visit.services, read, &visit.call.realm.key, shown)?.iter().map(button).collect())
 }
 
-/// The way to the provider with this issuer, if there is one.
+/// The way to the provider with this issuer or entity id, if there is one.
 pub(in crate::login) fn hinted(
     visit: &Visit,
     read: &impl Read,
@@ -59,7 +60,10 @@ pub(in crate::login) fn hinted(
     let Some(issuer) = issuer else { return Ok(None) };
     let source =
         Source::providers(read, &visit.call.realm.key)?.into_iter().find(|source| accepts_issuer(source, issuer));
-    Ok(source.map(|source| page::see_other(&address::of(&path(&source), &[("continue", going)]))))
+    match source {
+        Some(source) => Ok(Some(page::see_other(&address::of(&path(&source), &[("continue", going)])))),
+        None => saml::hinted(visit, read, issuer, going),
+    }
 }
 
 /// Nothing is stored: what the way back needs is in a cookie.
@@ -78,14 +82,19 @@ pub(crate) async fn depart(services: Services, call: PageCall) -> Result<Respons
     if onwards.is_none() && !going.is_empty() {
         return Err(visit.fail(PageFault::Stale));
     }
-    let Ok(metadata) = remote.metadata().await else { return Ok(Failure::Down.page(remote.source(), going)) };
     // Somebody who is signed in is sent to the sign-in page only to prove who they are once more.
     let is_again =
         |onwards: &Onwards| is_signed_in || onwards.request().is_some_and(|it| it.request.wants_recent_sign_in());
     let proves_anew = onwards.as_ref().is_some_and(is_again).then_some(now);
     let departure = Departure::new(remote.source(), &visit.random()?, visit.call.query.has(LINK), proves_anew, going);
+    let there = if remote.source().kind.is_oauth() {
+        let Ok(metadata) = remote.metadata().await else { return Ok(Failure::Down.page(remote.source(), going)) };
+        departure.address(&realm.row, remote.source(), &metadata, going)
+    } else {
+        saml::depart(&visit, &remote, &departure, going).await?
+    };
     let kept = visit.view(Freshness::Local, |view| departure.write(view, &realm.key)).await?;
-    let mut response = page::see_other(&departure.address(&realm.row, remote.source(), &metadata, going));
+    let mut response = page::see_other(&there);
     response.headers_mut().extend(cookie::DEPARTURE.set(&kept, None).map(|cookie| (SET_COOKIE, cookie)));
     Ok(response)
 }

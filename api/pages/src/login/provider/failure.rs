@@ -28,11 +28,24 @@ pub(super) enum Failure {
     Rule,
     /// Their account is suspended, or has ended.
     Stopped,
+    /// Their institute has sent nothing that they could be known by next time.
+    NoIdentifier,
+    /// It has sent identifiers of different people.
+    Ambiguous,
 }
 
 impl Failure {
-    const ALL: [Self; 7] =
-        [Self::Down, Self::Declined, Self::Invalid, Self::Tenant, Self::Groups, Self::Rule, Self::Stopped];
+    const ALL: [Self; 9] = [
+        Self::Down,
+        Self::Declined,
+        Self::Invalid,
+        Self::Tenant,
+        Self::Groups,
+        Self::Rule,
+        Self::Stopped,
+        Self::NoIdentifier,
+        Self::Ambiguous,
+    ];
 
     const fn key(self) -> &'static str {
         match self {
@@ -43,6 +56,8 @@ impl Failure {
             Self::Groups => "provider-groups",
             Self::Rule => "provider-rule",
             Self::Stopped => "provider-stopped",
+            Self::NoIdentifier => "saml-no-identifier",
+            Self::Ambiguous => "saml-ambiguous",
         }
     }
 

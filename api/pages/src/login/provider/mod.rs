@@ -3,6 +3,7 @@
 mod back;
 mod depart;
 mod failure;
+pub(crate) mod saml;
 mod welcome;
 
 pub(crate) use back::{back, common, posted};
