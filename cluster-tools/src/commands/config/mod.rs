@@ -9,6 +9,7 @@ mod providers;
 mod realm;
 mod reference;
 mod registration;
+mod saml;
 mod setting;
 mod yaml;
 

@@ -270,6 +270,7 @@ pub(super) fn steps(given: &AllGiven, issuer: &Issuer, realm: Option<String>, no
     steps.extend(keys(given, &realm, notes));
     steps.extend(vo(given, &realm, issuer, notes));
     steps.extend(super::providers::steps(given, &realm, notes));
+    steps.extend(super::saml::steps(given, &realm, notes));
     let exchanges = "INDIGO IAM lets every client with the grant type exchange tokens, unless its database says otherwise. Here \
                      nobody may until a policy permits it. woadctl import indigo brings its policies; without that, this one permits as much:";
     steps.extend([exchanges.to_owned(), format!("  woadctl exchange permit {realm}")].map(Step::Comment));

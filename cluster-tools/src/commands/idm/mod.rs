@@ -40,7 +40,7 @@ pub(crate) enum Command {
     Test(TryArgs),
     /// Show what the stored settings, or others, make of a person, and save nothing.
     Preview(PreviewArgs),
-    /// Read a directory now, and wait for the report.
+    /// Read a directory or SAML metadata now, and wait for the report.
     Sync(SyncArgs),
     /// List an identity manager's people.
     People(ManagerArgs),
@@ -274,14 +274,14 @@ async fn synchronise(
 ) -> Result<(), Failure> {
     let asked =
         operator.call(Call::send(&api::SYNC, &manager.parts(), &Synchronise { dry_run, suspend_up_to })).await?;
-    let report = loop {
+    let (report, is_saml) = loop {
         tokio::time::sleep(LOOK_EVERY).await;
         let now = operator.admin.insist(|| Call::ask(&api::SHOW, &manager.parts())).await?;
         if now.pointer("/sync/answered").and_then(Value::as_u64) >= asked.get("run").and_then(Value::as_u64) {
-            break now.pointer("/sync/last").cloned().unwrap_or_default();
+            break (now.pointer("/sync/last").cloned().unwrap_or_default(), view::is_saml(&now));
         }
     };
-    operator.output.show(&report, view::report)?;
+    operator.output.show(&report, |report| view::report(report, is_saml))?;
     if let Some(waiting) = report.get("waiting").and_then(Value::as_u64).filter(|waiting| *waiting != 0) {
         note(&format!(
             "{waiting} people are gone or disabled, and so many are not suspended unasked: say --suspend-up-to {waiting}"
@@ -289,6 +289,7 @@ async fn synchronise(
     }
     match report.get("fault").and_then(Value::as_str) {
         None | Some("") => Ok(()),
+        Some(_) if is_saml => Err(Failure::Missing(format!("the last good metadata stay: {}", cell(&report, "fault")))),
         Some(_) => Err(Failure::Missing(format!(
             "the directory was not read to its end, and nobody was suspended: {}",
             cell(&report, "fault")

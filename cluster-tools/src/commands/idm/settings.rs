@@ -22,14 +22,15 @@ enum Given {
 /// The settings that were given, by their names in the API.
 pub(crate) struct SettingArgs(Vec<(String, Given)>);
 
-/// Secrets don't belong on a command line, and certificates come as files.
+/// Secrets don't belong on a command line, and certificates and metadata come as files.
 const fn is_file(setting: &Setting) -> bool {
-    matches!(setting.value, Type::Secret | Type::Pem)
+    matches!(setting.value, Type::Secret | Type::Pem | Type::Xml)
 }
 
 fn heading(setting: &Setting) -> &'static str {
     match setting.kinds {
         [Kind::Ldap] => "Directories",
+        [Kind::Saml] => "SAML",
         kinds if kinds.contains(&Kind::Ldap) => "Settings",
         _ => "Providers",
     }
@@ -41,7 +42,7 @@ fn option(setting: &'static Setting) -> Arg {
     // clap keeps names for as long as the program runs.
     let option = Arg::new(setting.name).long(&*long.leak()).help(help).help_heading(heading(setting));
     match setting.value {
-        Type::Secret | Type::Pem => option.value_name("FILE").value_parser(value_parser!(PathBuf)),
+        Type::Secret | Type::Pem | Type::Xml => option.value_name("FILE").value_parser(value_parser!(PathBuf)),
         Type::Switch => option.value_name("BOOL").num_args(0..=1).default_missing_value("true"),
         Type::Choice(words) => option.value_name("WORD").value_parser(PossibleValuesParser::new(words)),
         Type::Words => option.value_name("WORD").action(ArgAction::Append),

@@ -15,6 +15,7 @@ fn warning(one: &Value) -> String {
         "key_ends" => format!("its last SCIM key ends {ends}"),
         "no_key" => "it has no SCIM key".to_owned(),
         "waiting" => format!("{0} people are gone: idm sync --suspend-up-to {0}", cell(one, "people")),
+        "metadata_failed" => "its metadata could not be loaded".to_owned(),
         _ => "it could not be read".to_owned(),
     }
 }
@@ -37,7 +38,7 @@ pub(super) fn one(manager: &Value) -> String {
     for setting in SETTINGS {
         let text = manager.get("settings").and_then(|all| all.get(setting.name)?.as_str()).unwrap_or_default();
         let is_set = list(manager, "secrets").iter().any(|name| name == setting.name)
-            || (setting.value == Type::Pem && !text.is_empty());
+            || (matches!(setting.value, Type::Pem | Type::Xml) && !text.is_empty());
         shown
             .insert(setting.name.to_owned(), if is_set { "(set)".to_owned() } else { text.replace('\n', "; ") }.into());
     }
@@ -46,6 +47,7 @@ pub(super) fn one(manager: &Value) -> String {
         ("kind", "kind"),
         ("attention", "attention"),
         ("redirect URI", "redirect_uri"),
+        ("our metadata", "metadata_url"),
         ("SCIM address", "scim_url"),
     ];
     let names: Vec<(&str, &str)> =
@@ -55,13 +57,30 @@ pub(super) fn one(manager: &Value) -> String {
         let keys = rows(manager, "keys", &["id", "created_ms", "ends_ms", "used_ms"]);
         let _ = write!(out, "\n{}", columns(&["SCIM KEY", "CREATED", "ENDS", "USED"], &keys));
     }
+    if let Some(sync) = manager.get("sync").filter(|sync| !list(sync, "feeds").is_empty()) {
+        let feeds = rows(sync, "feeds", &["url", "institutes", "valid_until_ms"]);
+        let _ = write!(out, "\n{}", columns(&["METADATA", "INSTITUTES", "VALID UNTIL"], &feeds));
+    }
     if let Some(last) = manager.pointer("/sync/last").filter(|last| !last.is_null()) {
-        let _ = write!(out, "\n{}", report(last));
+        let _ = write!(out, "\n{}", report(last, is_saml(manager)));
     }
     out
 }
 
-pub(super) fn report(report: &Value) -> String {
+pub(super) fn is_saml(manager: &Value) -> bool {
+    cell(manager, "kind") == "saml"
+}
+
+pub(super) fn report(report: &Value, of_metadata: bool) -> String {
+    let institutes = [
+        (if is(report, "dry_run") { "dry run ended" } else { "last change" }, "ended_ms"),
+        ("failed", "fault"),
+        ("institutes", "read"),
+        ("new", "created"),
+        ("changed", "changed"),
+        ("removed", "removed"),
+        ("left out", "left_out"),
+    ];
     let counts = [
         (if is(report, "dry_run") { "dry run ended" } else { "last read" }, "ended_ms"),
         ("failed", "fault"),
@@ -74,7 +93,7 @@ pub(super) fn report(report: &Value) -> String {
         ("gone, not suspended", "waiting"),
     ];
     let more = Some(cell(report, "more_notes")).filter(|more| more != "0").map(|more| format!("and {more} more\n"));
-    fields(report, &counts) + &notes(report) + &more.unwrap_or_default()
+    fields(report, if of_metadata { &institutes } else { &counts }) + &notes(report) + &more.unwrap_or_default()
 }
 
 fn notes(of: &Value) -> String {
