@@ -7,7 +7,8 @@
 #   bench   and what Woad is measured beside, and slowed down with: Node with npm, zstd, strace, slapd
 #   test    all of these, and what the whole-system tests look at Woad with: Prometheus, Python with venv, curl, Chromium,
 #           Apache's program with mod_auth_openidc, nginx and HAProxy (the tests start them with configurations of their own; no
-#           service is set up), rpm and Ansible, age, the grid's clients of VOMS, oidc-agent, XRootD, Samba; and what the
+#           service is set up), rpm and Ansible, age, the grid's clients of VOMS, oidc-agent, XRootD, Samba,
+#           xmlsec1, SimpleSAMLphp, LemonLDAP::NG; and what the
 #           fault lab breaks it with: iproute2, nftables, e2fsprogs, libfaketime
 #   verify  and rustfmt, clippy
 set -euo pipefail
@@ -105,6 +106,10 @@ if wants test; then
     have_tool exim4 || clients+=(exim4-daemon-light)
     # Active Directory.
     [[ -d /usr/share/samba/setup ]] && have_tool samba || clients+=(samba-ad-dc samba-ad-provision samba-dsdb-modules samba-vfs-modules)
+    # SAML as others write it, and two identity providers.
+    have xmlsec1 || clients+=(xmlsec1)
+    [[ -d /usr/share/simplesamlphp/www ]] || clients+=(simplesamlphp php-cli php-xml php-mbstring)
+    [[ -d /usr/share/lemonldap-ng/portal ]] || clients+=(liblemonldap-ng-portal-perl liblasso-perl libxml-simple-perl libio-string-perl)
     # What opens a backup without Woad.
     have age || clients+=(age)
     # The fault lab's: namespaces, packet filter, disks, system calls, clocks.

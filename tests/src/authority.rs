@@ -3,10 +3,14 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
+use std::sync::Arc;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::Result;
 use rcgen::{BasicConstraints, CertificateParams, DnType, IsCa, Issuer, KeyPair};
+use rustls::ServerConfig;
+use rustls_pki_types::PrivatePkcs8KeyDer;
+use tokio_rustls::TlsAcceptor;
 
 /// Signs certificates for servers.
 pub struct Authority {
@@ -70,6 +74,19 @@ impl Authority {
     pub fn issue_for(&self, names: &[&str], folder: &Path, life: Duration) -> Result<()> {
         let until = SystemTime::now().duration_since(UNIX_EPOCH)? + life;
         self.write(names, folder, |params| params.not_after = rcgen::date_time_ymd(1970, 1, 1) + until)
+    }
+
+    /// TLS for a server of the test's own at `127.0.0.1`.
+    ///
+    /// # Errors
+    /// When the crypto provider fails.
+    pub fn acceptor(&self) -> Result<TlsAcceptor> {
+        let key = KeyPair::generate()?;
+        let chain =
+            vec![CertificateParams::new(["127.0.0.1".to_owned()])?.signed_by(&key, &self.issuer)?.der().clone()];
+        let tls = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::aws_lc_rs::default_provider()));
+        let tls = tls.with_safe_default_protocol_versions()?.with_no_client_auth();
+        Ok(Arc::new(tls.with_single_cert(chain, PrivatePkcs8KeyDer::from(key.serialize_der()).into())?).into())
     }
 
     fn write(&self, names: &[&str], folder: &Path, change: impl FnOnce(&mut CertificateParams)) -> Result<()> {

@@ -1,16 +1,22 @@
-//! People from directories and other providers: slapd, Samba as Active Directory, a second Woad, and mocks on loopback for what
+//! People from directories and other providers: slapd, Samba as Active Directory, a second Woad, SimpleSAMLphp, LemonLDAP::NG,
+//! and mocks on loopback for what
 //! only products do that can't run here.
 
 #![expect(clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
 mod directory;
 mod endpoint;
+mod federation;
+mod institute;
+mod institute_products;
 mod mock_directory;
+mod mock_institute;
 mod mock_provider;
 mod organisation;
 mod provider;
 mod provider_products;
 mod samba;
+mod saml_products;
 mod scim;
 mod sync;
 mod world;

@@ -77,7 +77,7 @@ async fn serve(
 impl MockDirectory {
     pub(crate) async fn start(world: &World, count: usize, range: usize) -> Result<Self> {
         let (listener, tls, garbles) =
-            (TcpListener::bind("127.0.0.1:0").await?, world.tls()?, Arc::<AtomicBool>::default());
+            (TcpListener::bind("127.0.0.1:0").await?, world.authority.acceptor()?, Arc::<AtomicBool>::default());
         let servers = format!("ldaps://{}", listener.local_addr()?);
         let settings =
             json!({ "servers": servers, "base": "dc=lab", "certificate": world.authority.pem(), "sync_every": "0" });

@@ -90,7 +90,7 @@ async fn serve(request: Request<Incoming>, state: Arc<Mutex<State>>) -> Result<R
 impl MockProvider {
     pub(crate) async fn start(world: &World) -> Result<Self> {
         let (listener, tls, state) =
-            (TcpListener::bind("127.0.0.1:0").await?, world.tls()?, Arc::<Mutex<State>>::default());
+            (TcpListener::bind("127.0.0.1:0").await?, world.authority.acceptor()?, Arc::<Mutex<State>>::default());
         let (origin, certificate) = (format!("https://{}", listener.local_addr()?), world.authority.pem().to_owned());
         let mock = Self { origin, certificate, key: new_key()?, state: Arc::clone(&state) };
         tokio::spawn(async move {

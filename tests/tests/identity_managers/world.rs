@@ -1,17 +1,11 @@
 //! Nodes that may ask servers on loopback, a realm, and an application at which people sign in.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
-use rustls::ServerConfig;
-use rustls_pki_types::pem::PemObject as _;
-use rustls_pki_types::{CertificateDer, PrivateKeyDer};
 use serde_json::{Value, json};
-use tempfile::TempDir;
-use tokio_rustls::TlsAcceptor;
 use woad_tests::{
     Admin, Answer, Application, Authority, Browser, Client, Cluster, Endpoint, Gate, Kind, PASSWORD, Page, Realm,
     Setup, Slapd, Tokens, eventually, program, tools,
@@ -93,17 +87,6 @@ impl World {
             .connect("lab", "openldap", &with(&with(&slapd.settings(), &json!({ "sync_every": "0" })), settings))
             .await?;
         Ok((world, slapd))
-    }
-
-    /// For a mock.
-    pub(crate) fn tls(&self) -> Result<TlsAcceptor> {
-        let folder = TempDir::with_prefix("woad-mock-")?;
-        self.authority.issue(&["127.0.0.1"], folder.path())?;
-        let chain = vec![CertificateDer::from_pem_file(folder.path().join("server.pem"))?];
-        let key = PrivateKeyDer::from_pem_file(folder.path().join("server.key"))?;
-        let tls = ServerConfig::builder_with_provider(Arc::new(rustls::crypto::aws_lc_rs::default_provider()));
-        Ok(Arc::new(tls.with_safe_default_protocol_versions()?.with_no_client_auth().with_single_cert(chain, key)?)
-            .into())
     }
 
     pub(crate) fn admin(&self) -> &Admin {

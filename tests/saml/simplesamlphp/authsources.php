@@ -1,0 +1,15 @@
+<?php
+
+$config = [
+    'people' => [
+        'exampleauth:UserPass',
+        'mira:' . getenv('PASSWORD') => [
+            'uid' => ['mira'],
+            'eduPersonPrincipalName' => ['mira@lab.example'],
+            'givenName' => ['Mira'],
+            'sn' => ['Müller'],
+            'isMemberOf' => ['atlas', 'cms'],
+            'eduPersonAssurance' => ['https://refeds.org/assurance/IAP/medium'],
+        ],
+    ],
+];

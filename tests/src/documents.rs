@@ -1,0 +1,56 @@
+//! A web server on loopback that has whatever documents a test gives it.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use anyhow::Result;
+use bytes::Bytes;
+use http::{Request, Response};
+use http_body_util::Full;
+use hyper::body::Incoming;
+use hyper_util::rt::TokioIo;
+use tokio::net::TcpListener;
+use tokio_util::task::AbortOnDropHandle;
+
+use crate::authority::Authority;
+
+/// It answers by https until it is dropped.
+pub struct Documents {
+    origin: String,
+    all: Arc<Mutex<BTreeMap<String, Bytes>>>,
+    _serving: AbortOnDropHandle<()>,
+}
+
+impl Documents {
+    /// One without documents, with a certificate of this authority.
+    ///
+    /// # Errors
+    /// When it can't listen.
+    pub async fn start(authority: &Authority) -> Result<Self> {
+        let (listener, tls) = (TcpListener::bind("127.0.0.1:0").await?, authority.acceptor()?);
+        let (origin, all) =
+            (format!("https://{}", listener.local_addr()?), Arc::<Mutex<BTreeMap<String, Bytes>>>::default());
+        let served = Arc::clone(&all);
+        let service = hyper::service::service_fn(move |request: Request<Incoming>| {
+            let found = served.lock().unwrap_or_else(PoisonError::into_inner).get(request.uri().path()).cloned();
+            let status = if found.is_some() { 200 } else { 404 };
+            std::future::ready(Response::builder().status(status).body(Full::new(found.unwrap_or_default())))
+        });
+        let serving = tokio::spawn(async move {
+            while let Ok((stream, _)) = listener.accept().await {
+                let (tls, service) = (tls.clone(), service.clone());
+                tokio::spawn(async move {
+                    let stream = TokioIo::new(tls.accept(stream).await?);
+                    anyhow::Ok(hyper::server::conn::http1::Builder::new().serve_connection(stream, service).await?)
+                });
+            }
+        });
+        Ok(Self { origin, all, _serving: AbortOnDropHandle::new(serving) })
+    }
+
+    /// Has this document at a path from now on. Returns its address.
+    pub fn put(&self, path: &str, document: String) -> String {
+        self.all.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned(), document.into());
+        format!("{}{path}", self.origin)
+    }
+}

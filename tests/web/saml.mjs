@@ -1,0 +1,104 @@
+// An administrator connects an institute. Then people of it, and of one in a federation, sign in, and out at either side.
+
+import { writeFileSync } from 'node:fs';
+
+import { asked, done, ensure, turn } from './conversation.mjs';
+import { closed, look as lookAt, person } from './looking.mjs';
+
+const at = (path) => new URL(path, asked.issuer).href;
+const page = await person();
+const main = page.locator('main');
+const ours = (path) => page.waitForURL((url) => url.origin === asked.issuer && path.test(url.pathname));
+const says = async (words) => ensure((await main.innerText()).includes(words), `not “${words}” at ${page.url()}: ${await main.innerText()}`);
+const press = (role, name) => page.getByRole(role, { name, exact: true }).first().click();
+
+/** Looks at the page the first time, and goes on at another node. */
+async function look(name) {
+  if (asked.is_first) await lookAt(page, name);
+  await turn();
+}
+
+async function type(field, name, password) {
+  await page.locator(`input[name=${field}]`).fill(name);
+  await page.locator('input[name=password]').fill(password);
+  await page.locator('input[name=password]').press('Enter');
+}
+
+async function connect() {
+  await page.goto(at('/identity-managers/new?preset=saml'));
+  await type('username', 'root', asked.password);
+  await page.locator('#id').fill('lab');
+  await page.locator('#name').fill('Lab');
+  await page.locator('#lines-metadata_urls').fill(asked.simplesamlphp.metadata);
+  await look('form');
+  for (const fold of await main.locator('summary').all()) await fold.click();
+  await page.locator('#lines-certificate').fill(asked.authority);
+  await page.locator('#groups_from').fill('isMemberOf');
+  await page.locator('#newcomers').selectOption('create');
+  await press('button', 'Test and save');
+  await ours(/^\/identity-managers\/lab$/);
+  while (!(await main.innerText()).includes('Last change')) await page.reload();
+  await says('/saml/metadata/lab');
+  writeFileSync(`${asked.simplesamlphp.folder}/sp.xml`, await (await page.request.get(at('/saml/metadata/lab'))).text());
+  await page.goto(at('/identity-managers/fed'));
+  await look('federation');
+}
+
+const institutes = {
+  mira: {
+    choose: () => press('link', 'Sign in with Lab'),
+    prove: () => type('username', 'mira', asked.password),
+    async signOut() {
+      const { origin } = asked.simplesamlphp;
+      await page.goto(`${origin}/saml2/idp/SingleLogoutService.php?ReturnTo=${origin}/logout.php`);
+    },
+  },
+  dwho: {
+    async choose(isKnown) {
+      await press('link', 'Sign in with eduGAIN');
+      await ours(/institutes$/);
+      if (isKnown) return page.locator('#last').click();
+      await page.locator('#search').fill('uni jor');
+      await page.getByText('Institutes found: 3').waitFor();
+      await look('discovery');
+      await page.locator('#search').fill('lemon obs');
+      return press('link', 'Lemon Observatory');
+    },
+    prove: () => type('user', 'dwho', 'dwho'),
+    async signOut() {
+      const told = page.waitForResponse((answer) => answer.url().startsWith(at('/saml/SingleLogout')));
+      await page.goto(`${asked.lemonldap}/?logout=1&confirm=1`);
+      await told;
+    },
+  },
+};
+
+if (asked.is_first) await connect();
+const codes = {};
+for (const [name, institute] of Object.entries(institutes)) {
+  await page.context().clearCookies();
+  await page.goto(at(asked.authorize));
+  await institute.choose(false);
+  await institute.prove();
+  await ours(/^\/(consent|readyz)$/);
+  if (page.url().includes('/consent')) await main.locator('form button[type=submit]').first().click();
+  await ours(/^\/readyz$/);
+  codes[name] = new URL(page.url()).searchParams.get('code');
+  if (!asked.is_first) continue;
+
+  // After signing out here, the institute asks for the password again.
+  await page.goto(at('/account'));
+  await press('button', 'Sign out');
+  await page.waitForURL(at('/login?done=logout'));
+  await institute.choose(true);
+  await institute.prove();
+  await ours(/^\/(home|account)$/);
+  await institute.signOut();
+  await page.goto(at('/account'));
+  await ours(/^\/login$/);
+}
+
+await page.goto(at('/saml/SSO'));
+await look('refused');
+// What the providers' own pages lack is not ours to judge.
+done({ codes, screenshots: await closed((text) => /status of 40[034]/.test(text) || !text.includes(asked.issuer)) });
