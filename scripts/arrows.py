@@ -8,7 +8,7 @@ to the domain, that no Rust file is too long, and that no more files need each o
     api/pages, api/console -> api/frame -> api/http, api/enrolment
     node, api/* -> api/scim-resources -> api/identity        node, api/pages, api/iam, api/admin -> api/enrolment -> api/identity
     node, api/* -> api/sources -> api/directory -> api/identity        api/sources -> api/http, outgoing
-    api/directory, api/sources -> saml
+    api/identity, api/directory, api/sources -> saml
     node, api/*, woadctl -> attribute-certificates        node, api/* without identity, woadctl -> grid-certificates
 
 `raft-store` never names a user, `identity` never names HTTP, protocols never import each other, and the programs that look
@@ -89,7 +89,7 @@ def allowed(name, folder, members):
         FIELDS: set(),
         ATTRIBUTE_CERTIFICATES: set(),
         SAML: set(),
-        IDENTITY: {CORE, ATTRIBUTE_CERTIFICATES, FIELDS},
+        IDENTITY: {CORE, ATTRIBUTE_CERTIFICATES, FIELDS, SAML},
         ENROLMENT: {IDENTITY, CORE},
         DIRECTORY: {IDENTITY, CORE, FIELDS, SAML},
         SOURCES: {DIRECTORY, HTTP, IDENTITY, CORE, OUTGOING, SAML},

@@ -1,12 +1,16 @@
 //! XML Encryption of one element (SAML Core §6): AES under a key that is wrapped by RSA-OAEP.
 
 use aws_lc_rs::cipher::{DecryptingKey, DecryptionContext, UnboundCipherKey};
-use aws_lc_rs::{aead, cipher, rsa};
+use aws_lc_rs::{aead, cipher, rand, rsa};
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
+use x509_parser::parse_x509_certificate;
+use zeroize::Zeroizing;
 
 use crate::fault::Fault;
 use crate::key_pair::KeyPairs;
 use crate::names::{ENCRYPTION, SIGNATURE};
-use crate::xml::{self, Element};
+use crate::xml::{self, Element, Tag};
 
 const AES128_GCM: &str = "http://www.w3.org/2009/xmlenc11#aes128-gcm";
 const AES256_GCM: &str = "http://www.w3.org/2009/xmlenc11#aes256-gcm";
@@ -86,4 +90,32 @@ pub(crate) fn decrypt(holder: &Element, keys: &KeyPairs, is_signed: bool) -> Res
         return xml::parse(plain.ok_or(Fault::Decryption)?, holder.scope.clone());
     }
     Err(Fault::Decryption)
+}
+
+/// The key of a certificate, if something can be encrypted for it: RSA of 2048 to 8192 bits.
+pub(crate) fn recipient(certificate: &[u8]) -> Option<rsa::OaepPublicEncryptingKey> {
+    let key = rsa::PublicEncryptingKey::from_der(parse_x509_certificate(certificate).ok()?.1.public_key().raw).ok()?;
+    rsa::OaepPublicEncryptingKey::new(key).ok()
+}
+
+/// An `EncryptedData` that holds an element, by AES-256-GCM for the key of a certificate.
+pub(crate) fn encrypt(element: &Tag, certificate: &[u8]) -> Option<Tag> {
+    let (mut key, recipient) = (Zeroizing::new([0; 32]), recipient(certificate)?);
+    rand::fill(key.as_mut()).ok()?;
+    let (mut sealed, mut room) = (element.to_string().into_bytes(), vec![0; recipient.ciphertext_size()]);
+    let sealing = aead::RandomizedNonceKey::new(&aead::AES_256_GCM, key.as_ref()).ok()?;
+    let nonce = sealing.seal_in_place_append_tag(aead::Aad::empty(), &mut sealed).ok()?;
+    let wrapped = recipient.encrypt(&rsa::OAEP_SHA1_MGF1SHA1, key.as_ref(), &mut room, None).ok()?;
+    let begin = |name, algorithm| Tag::new(name).child(Tag::new("xenc:EncryptionMethod").with("Algorithm", algorithm));
+    let data = |bytes: &[u8]| {
+        Tag::new("xenc:CipherData").child(Tag::new("xenc:CipherValue").text(&BASE64_STANDARD.encode(bytes)))
+    };
+    let key = begin("xenc:EncryptedKey", OAEP_MGF1P).child(data(wrapped));
+    Some(
+        begin("xenc:EncryptedData", AES256_GCM)
+            .with("xmlns:xenc", ENCRYPTION)
+            .with("Type", "http://www.w3.org/2001/04/xmlenc#Element")
+            .child(Tag::new("ds:KeyInfo").with("xmlns:ds", SIGNATURE).child(key))
+            .child(data(&[nonce.as_ref().as_slice(), &sealed].concat())),
+    )
 }

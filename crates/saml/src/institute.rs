@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 
 use regex::RegexBuilder;
-use url::Url;
 
 use crate::fault::{Fault, quoted};
-use crate::names::{ASSERTION, ENTITY_ATTRIBUTES, METADATA, PROTOCOL, REDIRECT, SHIBBOLETH, SIGNATURE, UI, XML};
+use crate::instant;
+use crate::names::{ASSERTION, ENTITY_ATTRIBUTES, METADATA, REDIRECT, SHIBBOLETH, UI, XML};
+use crate::role::{self, MAX_CERTIFICATES, MAX_ID, address, certificates};
 use crate::xml::Element;
-use crate::{certificate, instant};
 
 /// The entity attributes whose values are categories: what it is, what it supports, what it is certified for.
 const CATEGORIES: [&str; 3] = [
@@ -16,10 +16,6 @@ const CATEGORIES: [&str; 3] = [
     "http://macedir.org/entity-category-support",
     "urn:oasis:names:tc:SAML:attribute:assurance-certification",
 ];
-/// Bytes of an entity id (SAML Metadata §2.2.1).
-const MAX_ID: usize = 1024;
-/// Each is tried on what strangers post.
-const MAX_CERTIFICATES: usize = 8;
 /// Bytes of all that is kept of one.
 const MAX_KEPT: usize = 64 * 1024;
 /// Bytes of a compiled pattern of scopes.
@@ -72,23 +68,6 @@ fn by_language<'a>(names: impl Iterator<Item = &'a Element>) -> BTreeMap<String,
     names.map(named).filter(|(_, name)| !name.is_empty()).collect()
 }
 
-/// Browsers are sent there, so it is https and nothing else.
-fn address(service: Option<&Element>, attribute: &str) -> String {
-    let url = service.map_or("", |service| service.value(attribute).trim());
-    let is_fit = url.bytes().all(|byte| byte.is_ascii_graphic() && byte != b'#') && url.starts_with("https://");
-    if is_fit && Url::parse(url).is_ok() { url.to_owned() } else { String::new() }
-}
-
-fn certificates(role: &Element) -> Vec<Vec<u8>> {
-    let signing = role.all(METADATA, "KeyDescriptor").filter(|key| key.value("use") != "encryption");
-    let data = signing.flat_map(|key| key.all(SIGNATURE, "KeyInfo")).flat_map(|info| info.all(SIGNATURE, "X509Data"));
-    let all = data.flat_map(|data| data.all(SIGNATURE, "X509Certificate")).filter_map(|one| one.bytes().ok());
-    let mut all: Vec<_> = all.filter(|der| certificate::public_key(der).is_some()).collect();
-    all.sort();
-    all.dedup();
-    all
-}
-
 fn scope(element: &Element) -> String {
     if ["true", "1"].contains(&element.value("regexp")) { format!("/{}/", element.text()) } else { element.text() }
 }
@@ -96,9 +75,7 @@ fn scope(element: &Element) -> String {
 impl Institute {
     /// From an `EntityDescriptor` within groups that end at `limit`; `None`: it is no identity provider of SAML 2.
     pub(crate) fn of(entity: &Element, limit: Option<u64>, now: u64) -> Option<Result<Self, Unusable>> {
-        let speaks =
-            |role: &&Element| role.value("protocolSupportEnumeration").split_whitespace().any(|one| one == PROTOCOL);
-        let role = entity.all(METADATA, "IDPSSODescriptor").find(speaks)?;
+        let role = role::find(entity, "IDPSSODescriptor")?;
         let read = Self::read(entity, role, limit).map_err(|fault| fault.to_string());
         let checked = read.and_then(|institute| institute.lack(now).map_or(Ok(institute), |why| Err(why.to_owned())));
         Some(checked.map_err(|why| Unusable { entity_id: quoted(entity.value("entityID")), why }))
@@ -123,7 +100,7 @@ impl Institute {
             entity_id: entity.value("entityID").trim().to_owned(),
             names,
             keywords: shown("Keywords").map(Element::text).collect::<Vec<_>>().join(" "),
-            certificates: certificates(role),
+            certificates: certificates(role, "signing"),
             sign_in_url: address(service("SingleSignOnService"), "Location"),
             logout_url: address(service("SingleLogoutService"), "Location"),
             logout_response_url: address(service("SingleLogoutService"), "ResponseLocation"),

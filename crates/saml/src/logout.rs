@@ -3,16 +3,17 @@
 use crate::binding::{self, REQUEST, RESPONSE, Received};
 use crate::fault::Fault;
 use crate::instant::{self, LEEWAY};
-use crate::institute::Institute;
+use crate::key_pair::KeyPairs;
+use crate::message;
 use crate::name_id::NameId;
-use crate::names::{ASSERTION, PROTOCOL, SUCCESS};
-use crate::service_provider::ServiceProvider;
+use crate::names::{ASSERTION, PROTOCOL};
+use crate::signature::signed;
 use crate::xml::{Element, Tag};
 
 /// Seconds for which a request counts.
 const MAX_AGE: u64 = 600;
 
-/// An institute's verified request to end somebody's sessions.
+/// A verified request to end somebody's sessions.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogoutRequest {
     /// Its id.
@@ -25,21 +26,32 @@ pub struct LogoutRequest {
     pub session_indexes: Vec<String>,
 }
 
-impl ServiceProvider<'_> {
+/// Logout between us and a peer, whichever of the two is the identity provider.
+pub struct Logouts<'a> {
+    /// Our entity id, and our address for these messages.
+    pub(crate) us: (&'a str, &'a str),
+    pub(crate) keys: &'a KeyPairs,
+    pub(crate) peer: &'a str,
+    pub(crate) certificates: &'a [Vec<u8>],
+    pub(crate) request_url: &'a str,
+    pub(crate) response_url: &'a str,
+}
+
+impl Logouts<'_> {
     /// Verifies a request, which has to be signed.
     ///
     /// # Errors
     /// See [`Fault`].
-    pub fn logout_request(&self, received: &Received, institute: &Institute, now: u64) -> Result<LogoutRequest, Fault> {
+    pub fn verify(&self, received: &Received, now: u64) -> Result<LogoutRequest, Fault> {
         let request = &received.root;
         if !request.is(PROTOCOL, "LogoutRequest") {
             return Err(Fault::NotOne("LogoutRequest"));
         }
-        if !received.is_signed(&institute.certificates)? {
+        if !received.is_signed(self.certificates)? {
             return Err(Fault::Unsigned);
         }
-        Fault::unless_equal("Issuer", &request.one(ASSERTION, "Issuer")?.text(), &institute.entity_id)?;
-        Fault::unless_equal("Destination", request.value("Destination"), &self.logout_url)?;
+        Fault::unless_equal("Issuer", &request.one(ASSERTION, "Issuer")?.text(), self.peer)?;
+        Fault::unless_equal("Destination", request.value("Destination"), self.us.1)?;
         let issued = instant::needed(request, "IssueInstant")?;
         instant::check(issued, issued + MAX_AGE, now)?;
         instant::check_window(request, now)?;
@@ -51,35 +63,38 @@ impl ServiceProvider<'_> {
         })
     }
 
-    /// The address that tells an institute that its request was carried out; `None`: it has none.
+    /// The address that tells the peer that its request with this id was carried out; `None`: it has none.
     #[must_use]
-    pub fn logged_out(
-        &self,
-        institute: &Institute,
-        (request, relay_state): (&LogoutRequest, &str),
-        id: &str,
-        now: u64,
-    ) -> Option<String> {
-        let endpoint =
-            [&institute.logout_response_url, &institute.logout_url].into_iter().find(|url| !url.is_empty())?;
-        let status = Tag::new("samlp:Status").child(Tag::new("samlp:StatusCode").with("Value", SUCCESS));
-        let response =
-            self.message("samlp:LogoutResponse", id, endpoint, now).with("InResponseTo", &request.id).child(status);
+    pub fn done(&self, (request, relay_state): (&str, &str), id: &str, now: u64) -> Option<String> {
+        let endpoint = [self.response_url, self.request_url].into_iter().find(|url| !url.is_empty())?;
+        let response = message::begin("samlp:LogoutResponse", id, (self.us.0, endpoint), now)
+            .with("InResponseTo", request)
+            .child(message::status("Success", None));
         Some(binding::redirect(endpoint, (RESPONSE, &response), relay_state, self.keys))
     }
 
-    /// The address that asks an institute to end a session; `None`: it has none.
+    /// The address that asks the peer to end a session; `None`: it has none.
     #[must_use]
-    pub fn log_out(
-        &self,
-        institute: &Institute,
-        (name, session_index): (&NameId, &str),
-        id: &str,
-        now: u64,
-    ) -> Option<String> {
-        let endpoint = Some(&institute.logout_url).filter(|url| !url.is_empty())?;
-        let index = (!session_index.is_empty()).then(|| Tag::new("samlp:SessionIndex").text(session_index));
-        let request = self.message("samlp:LogoutRequest", id, endpoint, now).child(name.tag()).children(index);
+    pub fn ask(&self, session: (&NameId, &str), id: &str, now: u64) -> Option<String> {
+        let endpoint = Some(self.request_url).filter(|url| !url.is_empty())?;
+        let request = message::begin("samlp:LogoutRequest", id, (self.us.0, endpoint), now).children(naming(session));
         Some(binding::redirect(endpoint, (REQUEST, &request), "", self.keys))
     }
+
+    /// The same request, to be posted to this endpoint without a browser (SAML Bindings §3.2).
+    ///
+    /// # Errors
+    /// When it is too large to be signed.
+    pub fn ask_by_soap(&self, endpoint: &str, session: (&NameId, &str), id: &str, now: u64) -> Result<String, Fault> {
+        let head = message::begin("samlp:LogoutRequest", id, (self.us.0, endpoint), now);
+        let body = Tag::new("soap:Body").child(signed(head, naming(session), self.keys)?);
+        Ok(Tag::new("soap:Envelope")
+            .with("xmlns:soap", "http://schemas.xmlsoap.org/soap/envelope/")
+            .child(body)
+            .to_string())
+    }
+}
+
+fn naming((name, index): (&NameId, &str)) -> Vec<Tag> {
+    [name.tag()].into_iter().chain((!index.is_empty()).then(|| Tag::new("samlp:SessionIndex").text(index))).collect()
 }

@@ -12,15 +12,19 @@ use crate::xml::{Element, Tag};
 pub(crate) const MAX_PART: usize = 1024;
 
 /// A `NameID`. Parts that it does not have are empty.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize, prost::Message)]
 pub struct NameId {
     /// The name.
+    #[prost(string, tag = "1")]
     pub value: String,
     /// What kind of name it is.
+    #[prost(string, tag = "2")]
     pub format: String,
     /// Who gave it.
+    #[prost(string, tag = "3")]
     pub name_qualifier: String,
     /// For whom.
+    #[prost(string, tag = "4")]
     pub sp_name_qualifier: String,
 }
 
@@ -29,6 +33,10 @@ impl NameId {
     pub const PERSISTENT: &'static str = "urn:oasis:names:tc:SAML:2.0:nameid-format:persistent";
     /// The format of one that is new at each sign-in.
     pub const TRANSIENT: &'static str = "urn:oasis:names:tc:SAML:2.0:nameid-format:transient";
+    /// The format of an e-mail address.
+    pub const EMAIL: &'static str = "urn:oasis:names:tc:SAML:1.1:nameid-format:emailAddress";
+    /// The format of any other name.
+    pub const UNSPECIFIED: &'static str = "urn:oasis:names:tc:SAML:1.1:nameid-format:unspecified";
 
     /// The one in an element whose signature is verified, plain or encrypted.
     pub(crate) fn within(holder: &Element, keys: &KeyPairs) -> Result<Option<Self>, Fault> {

@@ -1,15 +1,14 @@
 //! We, as institutes know us: our metadata, and our request to sign somebody in.
 
-use base64::Engine as _;
-use base64::prelude::BASE64_STANDARD;
-
 use crate::attribute::Known;
 use crate::binding::{self, REQUEST};
 use crate::institute::Institute;
 use crate::key_pair::KeyPairs;
-use crate::names::{ASSERTION, METADATA, POST, PROTOCOL, REDIRECT, SIGNATURE, UI};
+use crate::logout::Logouts;
+use crate::message;
+use crate::names::{POST, PROTOCOL, REDIRECT};
+use crate::role::{self, key_descriptor, service};
 use crate::xml::Tag;
-use crate::{encryption, instant};
 
 /// See the module.
 pub struct ServiceProvider<'a> {
@@ -38,35 +37,13 @@ pub struct AuthnRequest<'a> {
     pub relay_state: &'a str,
 }
 
-fn key_descriptor(purpose: &str, certificate: &[u8]) -> Tag {
-    let data = Tag::new("ds:X509Data").child(Tag::new("ds:X509Certificate").text(&BASE64_STANDARD.encode(certificate)));
-    let methods = encryption::METHODS.into_iter().filter(|_| purpose == "encryption");
-    Tag::new("md:KeyDescriptor")
-        .with("use", purpose)
-        .child(Tag::new("ds:KeyInfo").child(data))
-        .children(methods.map(|method| Tag::new("md:EncryptionMethod").with("Algorithm", method)))
-}
-
 impl ServiceProvider<'_> {
-    /// What all our messages begin with.
-    pub(crate) fn message(&self, name: &'static str, id: &str, destination: &str, now: u64) -> Tag {
-        Tag::new(name)
-            .with("xmlns:samlp", PROTOCOL)
-            .with("xmlns:saml", ASSERTION)
-            .with("ID", id)
-            .with("Version", "2.0")
-            .with("IssueInstant", &instant::write(now))
-            .with("Destination", destination)
-            .child(Tag::new("saml:Issuer").text(&self.entity_id))
-    }
-
     /// Where a browser is sent to sign in.
     #[must_use]
     pub fn sign_in(&self, institute: &Institute, request: &AuthnRequest<'_>, now: u64) -> String {
         let classes = request.contexts.iter().map(|class| Tag::new("saml:AuthnContextClassRef").text(class));
         let contexts = Tag::new("samlp:RequestedAuthnContext").with("Comparison", "exact").children(classes);
-        let message = self
-            .message("samlp:AuthnRequest", request.id, &institute.sign_in_url, now)
+        let message = message::begin("samlp:AuthnRequest", request.id, (&self.entity_id, &institute.sign_in_url), now)
             .with("AssertionConsumerServiceURL", &self.consumer_url)
             .with("ProtocolBinding", POST)
             .with("ForceAuthn", if request.force { "true" } else { "" })
@@ -85,7 +62,6 @@ impl ServiceProvider<'_> {
         let keys = ["signing", "encryption"]
             .into_iter()
             .flat_map(|purpose| self.keys.certificates().map(move |der| key_descriptor(purpose, der)));
-        let service = |tag, binding, url| Tag::new(tag).with("Binding", binding).with("Location", url);
         let requested = wanted.iter().map(|known| {
             Tag::new("md:RequestedAttribute")
                 .with("Name", known.uri)
@@ -108,11 +84,19 @@ impl ServiceProvider<'_> {
                     .with("isDefault", "true"),
             )
             .children((!wanted.is_empty()).then_some(requested));
-        let entity = Tag::new("md:EntityDescriptor")
-            .with("xmlns:md", METADATA)
-            .with("xmlns:ds", SIGNATURE)
-            .with("xmlns:mdui", UI)
-            .with("entityID", &self.entity_id);
-        format!("<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n{}\n", entity.child(role))
+        role::document(&self.entity_id, role)
+    }
+
+    /// Logout between us and an institute.
+    #[must_use]
+    pub fn logouts<'a>(&'a self, institute: &'a Institute) -> Logouts<'a> {
+        Logouts {
+            us: (&self.entity_id, &self.logout_url),
+            keys: self.keys,
+            peer: &institute.entity_id,
+            certificates: &institute.certificates,
+            request_url: &institute.logout_url,
+            response_url: &institute.logout_response_url,
+        }
     }
 }

@@ -2,15 +2,22 @@
 //!
 //! `KeyInfo` is never read. Keys come from metadata or settings.
 
+use std::collections::BTreeSet;
+
 use aws_lc_rs::digest::{self, Context};
 use aws_lc_rs::signature::{self, VerificationAlgorithm};
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
 
 use crate::certificate::any_signed;
 use crate::fault::Fault;
+use crate::key_pair::KeyPairs;
 use crate::names::SIGNATURE;
-use crate::xml::{Canonical, Element, Prefixes};
+use crate::role::key_info;
+use crate::xml::{self, Canonical, Element, Prefixes, Scope, Tag};
 
 pub(crate) const RSA_SHA256: &str = "http://www.w3.org/2001/04/xmldsig-more#rsa-sha256";
+const SHA256: &str = "http://www.w3.org/2001/04/xmlenc#sha256";
 const ENVELOPED: &str = "http://www.w3.org/2000/09/xmldsig#enveloped-signature";
 const EXCLUSIVE: &str = "http://www.w3.org/2001/10/xml-exc-c14n#";
 /// A reference within a document leaves comments out, so this gives the same bytes.
@@ -33,7 +40,7 @@ pub(crate) fn algorithm(name: &str) -> Result<&'static dyn VerificationAlgorithm
 
 fn digest_algorithm(name: &str) -> Result<&'static digest::Algorithm, Fault> {
     match name {
-        "http://www.w3.org/2001/04/xmlenc#sha256" => Ok(&digest::SHA256),
+        SHA256 => Ok(&digest::SHA256),
         "http://www.w3.org/2001/04/xmldsig-more#sha384" => Ok(&digest::SHA384),
         "http://www.w3.org/2001/04/xmlenc#sha512" => Ok(&digest::SHA512),
         _ => Err(Fault::unsupported(&format!("the digest {name}"))),
@@ -114,4 +121,35 @@ pub(crate) fn is_signed(element: &Element, certificates: &[Vec<u8>]) -> Result<b
     let mut hasher = promise.hasher();
     Canonical::new(&promise.prefixes, |piece| hasher.update(piece.as_bytes())).tree(element, Some(signature));
     promise.check(hasher).map(|()| true)
+}
+
+/// An element of ours as it is read, and its canonical form.
+fn canonical(tag: &Tag) -> Result<(Element, String), Fault> {
+    let (element, mut form) = (xml::parse(tag.to_string().as_bytes(), Scope::default())?, String::new());
+    Canonical::new(&Prefixes::Listed(BTreeSet::new()), |piece| form.push_str(piece)).tree(&element, None);
+    Ok((element, form))
+}
+
+/// An element with our signature between what `head` holds and the rest. `head` has the `ID`, and declares every prefix.
+pub(crate) fn signed(head: Tag, rest: Vec<Tag>, keys: &KeyPairs) -> Result<Tag, Fault> {
+    let (element, form) = canonical(&head.clone().children(rest.clone()))?;
+    let method = |name, algorithm| Tag::new(name).with("Algorithm", algorithm);
+    let reference = Tag::new("ds:Reference")
+        .with("URI", &format!("#{}", element.value("ID")))
+        .child(Tag::new("ds:Transforms").children([ENVELOPED, EXCLUSIVE].map(|one| method("ds:Transform", one))))
+        .child(method("ds:DigestMethod", SHA256))
+        .child(
+            Tag::new("ds:DigestValue").text(&BASE64_STANDARD.encode(digest::digest(&digest::SHA256, form.as_bytes()))),
+        );
+    let info = Tag::new("ds:SignedInfo")
+        .child(method("ds:CanonicalizationMethod", EXCLUSIVE))
+        .child(method("ds:SignatureMethod", RSA_SHA256))
+        .child(reference);
+    let value = keys.sign(canonical(&info.clone().with("xmlns:ds", SIGNATURE))?.1.as_bytes());
+    let signature = Tag::new("ds:Signature")
+        .with("xmlns:ds", SIGNATURE)
+        .child(info)
+        .child(Tag::new("ds:SignatureValue").text(&BASE64_STANDARD.encode(value)))
+        .children(keys.certificates().next().map(key_info));
+    Ok(head.child(signature).children(rest))
 }
