@@ -6,10 +6,10 @@ use raft_store_core::{Abort, Declared, IndexId, MarkerId, SetId, Table, TableId,
 use crate::erasure::Search;
 use crate::ids::{RealmId, UserId};
 use crate::{
-    audit, authorize, backchannel, client, code, consent, device, ending, erasure, exchange, factor, figures, group,
-    group_request, idm, imported, invitation, keys, last_use, letter_text, link, mail_count, outbox, password, pending,
-    policy, realm, realm_scope, refresh, refusal, registration, restore, role, rules, session, settings, signin, token,
-    user, voms,
+    audit, authorize, backchannel, client, code, consent, device, ending, erasure, exchange, factor, federation,
+    figures, group, group_request, idm, imported, invitation, keys, last_use, letter_text, link, mail_count, outbox,
+    password, pending, policy, realm, realm_scope, refresh, refusal, registration, restore, role, rules, saml, session,
+    settings, signin, token, user, voms,
 };
 
 /// What a table holds of people, and what becomes of it when one of them is deleted.
@@ -146,6 +146,9 @@ tables! {
     // Sealed, for five minutes at most.
     168 POSTED_ANSWERS: idm::PostedAnswers => Passing,
     169 INSTITUTE_NAMES: session::InstituteNames => Ending,
+    170 SAML_ENTITIES: client::saml::SamlEntities => Nobody,
+    171 SAML_KEYS: saml::SamlKeys => Nobody,
+    172 FEDERATION_KEYS: federation::FederationKeys => Nobody,
 }
 
 /// Indexes that came to tables with records.

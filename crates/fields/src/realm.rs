@@ -266,6 +266,27 @@ macro_rules! realm_settings {
             #[shown(label = "cluster's health on the first page", option = "cluster-health", value = Switch)]
             #[stored(bool, tag = "54", since = 2, limits = any, right = Operate)]
             cluster_health: bool = false,
+
+            /// The trust anchors of OpenID Federation whose members may become clients: each one's entity id, followed by its JSON Web
+            /// Key Set. Without that, the keys count that it publishes over https.
+            #[shown(label = "federation's trust anchors", option = "federation-anchors", value = Text("ANCHORS"))]
+            #[stored(string, tag = "59", since = 3, limits = anchors, right = Operate)]
+            federation_anchors: String = String::new(),
+
+            /// The types of trust marks that these members need, all of them, between blanks.
+            #[shown(label = "trust marks of clients", option = "federation-required-marks", value = Text("TYPES"))]
+            #[stored(string, tag = "60", since = 3, limits = words, right = Operate)]
+            federation_required_marks: String = String::new(),
+
+            /// The entity ids of the realm's own superiors in federations, between blanks.
+            #[shown(label = "superiors in federations", option = "federation-authorities", value = Text("URLS"))]
+            #[stored(string, tag = "61", since = 3, limits = entity_ids, right = Operate)]
+            federation_authorities: String = String::new(),
+
+            /// The trust marks that were issued to the realm, between blanks.
+            #[shown(label = "own trust marks", option = "federation-trust-marks", value = Text("JWTS"))]
+            #[stored(string, tag = "62", since = 3, limits = trust_marks, right = Operate)]
+            federation_trust_marks: String = String::new(),
         }
     };
 }

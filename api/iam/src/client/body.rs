@@ -220,6 +220,10 @@ impl ClientBody {
             backchannel_logout_uri: self.backchannel_logout_uri,
             // Not for owners: with another client's sector, theirs would learn the ids that that client has for people.
             pairwise_sector: None,
+            saml_metadata: None,
+            saml_name_id: None,
+            saml_attributes: None,
+            saml_encrypt: None,
             tls_client_certificate_bound_access_tokens: self.tls_client_certificate_bound_access_tokens,
             dpop_bound_access_tokens: self.dpop_bound_access_tokens,
             require_signed_request_object: self.require_signed_request_object,

@@ -53,6 +53,10 @@ pub enum Kind {
     Arrival,
     /// Where somebody goes who has signed out, once their institute has signed them out as well.
     AfterLogout,
+    /// A SAML application's request, as the `state` of the authorization request that is made of it.
+    SamlRequest,
+    /// The SAML applications to which a browser has yet to carry a logout.
+    SamlLogouts,
 }
 
 impl Kind {
@@ -72,6 +76,8 @@ impl Kind {
             Self::Departure => b"departure",
             Self::Arrival => b"arrival",
             Self::AfterLogout => b"after logout",
+            Self::SamlRequest => b"saml request",
+            Self::SamlLogouts => b"saml logouts",
         }
     }
 }

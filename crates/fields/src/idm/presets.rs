@@ -134,6 +134,7 @@ pub const PRESETS: &[Preset] = &[
         &[(ISSUER, "https://cilogon.org"), (SCOPES, "openid profile email org.cilogon.userinfo")],
     ),
     preset(("oidc", "OpenID Connect", Oidc), WITH_ISSUER, &[]),
+    preset(("openid-federation", "OpenID Federation", Oidc), &[ISSUER, TRUST_ANCHORS], &[(CLIENT_AUTH, "federation")]),
     preset(
         ("oauth2", "OAuth 2", OAuth2),
         &[ISSUER, AUTHORIZATION_URL, TOKEN_URL, USERINFO_URL, CLIENT_ID, CLIENT_SECRET, SCOPES, ID_FROM],

@@ -75,8 +75,12 @@ settings! {
     CLIENT_ID "client_id" OAUTH Text, "";
     /// Its secret.
     CLIENT_SECRET "client_secret" OAUTH Secret, "";
-    /// How it proves who it is.
-    CLIENT_AUTH "client_auth" OAUTH Choice(&["basic", "post", "private-key", "apple"]), "basic";
+    /// How it proves who it is. With federation, the provider knows us by our trust chain, and we know it by its own.
+    CLIENT_AUTH "client_auth" OAUTH Choice(&["basic", "post", "private-key", "apple", "federation"]), "basic";
+    /// For federation: the entity id of each trust anchor, alone or followed by its JSON Web Key Set.
+    TRUST_ANCHORS "trust_anchors" OPENID Lines, "";
+    /// For federation: the types of the trust marks that the provider needs.
+    TRUST_MARKS "trust_marks" OPENID Words, "";
     /// Its private key in PEM (PKCS 8; RSA or P-256), for private-key and apple.
     PRIVATE_KEY "private_key" OPENID Secret, "";
     /// The id of that key.

@@ -147,7 +147,7 @@ impl AuthenticatedClient {
     pub fn again(&self, read: &impl Read) -> Result<Result<Self, ClientAuthError>, Abort> {
         let found = super::get(read, self.realm(), self.id())?;
         Ok(match found.filter(|found| found.row.created_ms == self.stored.row.created_ms) {
-            Some(stored) => active(stored, self.method).map(|again| again.holding(self.possession.clone())),
+            Some(stored) => active(read, stored, self.method).map(|again| again.holding(self.possession.clone())),
             None => Err(ClientAuthError::UnknownClient),
         })
     }
@@ -201,7 +201,7 @@ pub fn authenticate(
     Ok(match fault {
         Some(fault) => Err(fault),
         None if !fits => Err(ClientAuthError::WrongMethod),
-        None => active(stored, method),
+        None => active(read, stored, method),
     })
 }
 
@@ -248,11 +248,15 @@ pub fn authenticate_once(
     if !used_assertion::note(tx, &realm.key, stored.key.1.as_str(), assertion.jti(), assertion.ends())? {
         return Ok(Err(AssertionFault::Used.into()));
     }
-    Ok(active(stored, method))
+    Ok(active(tx, stored, method))
 }
 
-fn active(stored: Stored<Clients>, method: AuthMethod) -> Result<AuthenticatedClient, ClientAuthError> {
-    if stored.row.active {
+fn active(
+    read: &impl Read,
+    stored: Stored<Clients>,
+    method: AuthMethod,
+) -> Result<AuthenticatedClient, ClientAuthError> {
+    if stored.row.is_active_at(read.now()) {
         Ok(AuthenticatedClient { stored, method, possession: Possession::default() })
     } else {
         Err(ClientAuthError::Suspended)

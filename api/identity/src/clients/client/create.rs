@@ -112,7 +112,10 @@ pub(super) fn make(
     if let Err(invalid) = new.fields.apply(&mut row, &realm.row, tx.level())? {
         return Ok(Err(invalid.into()));
     }
-    let with_secret = row.auth_method()?.needs_secret();
+    if let Err(invalid) = super::saml::follow(tx, (&realm.key, &new.id), [None, Some(&row)])? {
+        return Ok(Err(invalid.into()));
+    }
+    let with_secret = row.auth_method()?.needs_secret() && row.saml.is_none();
     if with_secret {
         secret::set(tx, &realm.key, &new.id, &mut row, secret)?;
     }

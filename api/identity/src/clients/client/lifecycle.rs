@@ -92,6 +92,13 @@ pub fn update(
         return Ok(TxDecision::NoWrite(Ok(row)));
     }
     access::at_least(tx, &realm.key, caller, Whose::Client(&row))?;
+    if patch.saml_metadata.is_some() {
+        // Not for owners: assertions for another application's entity id would open that one.
+        let _ = access::may(tx, &realm.key, caller, access::Right::ManageClients)?;
+    }
+    if let Err(invalid) = super::saml::follow(tx, (&realm.key, id), [Some(&stored.row), Some(&row)])? {
+        return refuse(NoSuchClientOr::Other(invalid));
+    }
     put(tx, &realm.key, id, &row)?;
     allowed.record(tx, "client.update", id.as_str(), difference(id, &stored.row, &row)?)?;
     Ok(TxDecision::Commit(Ok(row)))
@@ -170,9 +177,10 @@ pub fn rotate_secret(
 /// Removes a client with its owners, and kills every token issued to it. Returns whether there was one.
 pub(crate) fn drop_client(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId) -> Result<bool, Abort> {
     let at = (realm.clone(), id.clone());
-    if !tx.delete::<Clients>(&at)? {
-        return Ok(false);
-    }
+    let Some(old) = tx.get::<Clients>(&at)? else { return Ok(false) };
+    tx.delete::<Clients>(&at)?;
+    // Nothing can be taken by a client that goes.
+    let _ = super::saml::follow(tx, (realm, id), [Some(&old.row), None])?;
     tx.touch::<ClientNotBefore>(&at);
     registration::forget(tx, realm, id)?;
     ending::forget(tx, realm, ending::Whose::Client(id.clone()))?;

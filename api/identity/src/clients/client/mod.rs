@@ -19,6 +19,7 @@ mod public_key;
 mod record;
 pub mod registration;
 mod request_object;
+pub(crate) mod saml;
 mod search;
 mod secret;
 mod start_afresh;
@@ -55,8 +56,9 @@ pub use lifecycle::{
 pub use object::{ClientObject, object};
 pub use patch::{ClientPatch, InvalidClient};
 pub(crate) use patch::{ID_TOKEN_ALGS_SINCE, SIGNED_USERINFO_SINCE};
-pub use record::{Client, ClientNotBefore, Clients};
+pub use record::{Client, ClientNotBefore, Clients, Trust};
 pub use request_object::{RequestObject, RequestObjectFault};
+pub use saml::SamlSettings;
 pub use search::{ClientOrder, ClientSearch, FoundClient, SearchField};
 pub use secret::{ClientSecret, FEWEST_CHOSEN};
 pub use start_afresh::start_afresh;

@@ -1,5 +1,6 @@
 //! A client as INDIGO IAM's API shows it, without its secret.
 
+use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::Abort;
 use schemars::JsonSchema;
 use serde::Serialize;
@@ -7,7 +8,9 @@ use time::OffsetDateTime;
 
 use super::kinds::{AssertionAlg, CertificateName, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType};
 use super::record::Client;
+use super::saml::SamlSettings;
 use crate::ids::ClientId;
+use crate::text::hex;
 
 /// INDIGO's client object. Null and empty values are left out; booleans are always there.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
@@ -105,6 +108,41 @@ pub struct ClientObject {
     pub tls_client_auth_san_ip: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tls_client_auth_san_email: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub trust_anchor: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub trust_chain_ends_ms: Option<u64>,
+    #[serde(flatten)]
+    saml: Option<SamlObject>,
+}
+
+/// What is shown of a client that speaks SAML.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[expect(clippy::struct_field_names, reason = "they stand among the fields of the client")]
+struct SamlObject {
+    saml_entity_id: String,
+    saml_name_id: String,
+    saml_attributes: Vec<String>,
+    saml_encrypt: bool,
+    saml_logout_uri: String,
+    /// The SHA-256 of each of its certificates.
+    saml_certificates: Vec<String>,
+}
+
+fn saml_object(saml: &SamlSettings) -> SamlObject {
+    let application = &saml.application;
+    let all =
+        application.certificates.iter().chain([&application.encryption_certificate]).filter(|der| !der.is_empty());
+    let mut saml_certificates: Vec<_> = all.map(|der| hex(digest(&SHA256, der))).collect();
+    saml_certificates.dedup();
+    SamlObject {
+        saml_entity_id: application.entity_id.clone(),
+        saml_name_id: saml.name_id.clone(),
+        saml_attributes: saml.attributes.clone(),
+        saml_encrypt: saml.encrypt,
+        saml_logout_uri: application.logout_url.clone(),
+        saml_certificates,
+    }
 }
 
 fn non_zero(value: u32) -> Option<u32> {
@@ -187,5 +225,8 @@ pub fn object(id: &ClientId, row: &Client) -> Result<ClientObject, Abort> {
         tls_client_auth_san_uri: named(CertificateName::Uri),
         tls_client_auth_san_ip: named(CertificateName::Ip),
         tls_client_auth_san_email: named(CertificateName::Email),
+        trust_anchor: row.trust.as_ref().map(|trust| trust.anchor.clone()),
+        trust_chain_ends_ms: row.trust.as_ref().map(|trust| trust.ends_ms),
+        saml: row.saml.as_deref().map(saml_object),
     })
 }

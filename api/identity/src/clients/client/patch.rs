@@ -98,6 +98,14 @@ macro_rules! declare {
             pub tls_client_auth_san_ip: Option<String>,
             #[serde(deserialize_with = "given")]
             pub tls_client_auth_san_email: Option<String>,
+            #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+            pub saml_metadata: Option<String>,
+            #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+            pub saml_name_id: Option<String>,
+            #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+            pub saml_attributes: Option<Vec<String>>,
+            #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+            pub saml_encrypt: Option<bool>,
             $(
                 $(#[doc = $help])+
                 #[serde(deserialize_with = "given")]
@@ -154,8 +162,11 @@ impl ClientPatch {
         if row.jwks_uri != known_source && !row.jwks_uri.is_empty() && !uris::is_key_source(&row.jwks_uri) {
             return Ok(Err(InvalidClient { field: "jwks_uri", why: "an https URL of at most 2048 bytes" }));
         }
-        if let Err(error) =
-            self.set_kinds(row).and_then(|()| self.set_scope(row, realm)).and_then(|()| check(row, realm, level))
+        if let Err(error) = self
+            .set_kinds(row)
+            .and_then(|()| self.set_saml(row, level))
+            .and_then(|()| self.set_scope(row, realm))
+            .and_then(|()| check(row, realm, level))
         {
             return Ok(Err(error));
         }

@@ -1,9 +1,10 @@
 //! The stored record of a client.
 
-use raft_store_core::{Abort, Marker, MarkerId, Table, TableId};
+use raft_store_core::{Abort, Marker, MarkerId, Table, TableId, Timestamp};
 
 use super::home_page::ClientsWithHomePage;
 use super::kinds::{AssertionAlg, AuthMethod, CertificateName, GrantType, IdTokenAlg};
+use super::saml::SamlSettings;
 use crate::ids::{ClientId, RealmId};
 use crate::keys::SigningAlg;
 use crate::realm::Realm;
@@ -29,6 +30,23 @@ impl std::fmt::Debug for SecretHash {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.write_str("SecretHash")
     }
+}
+
+/// What is kept of a client's trust chain (OpenID Federation).
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct Trust {
+    /// The entity id of its anchor.
+    #[prost(string, tag = "1")]
+    pub anchor: String,
+    /// When it ends, cluster time in ms.
+    #[prost(uint64, tag = "2")]
+    pub ends_ms: u64,
+    /// When it was resolved, cluster time in ms.
+    #[prost(uint64, tag = "3")]
+    pub resolved_ms: u64,
+    /// Whether the client has asked to be registered. Then it has to ask again, too.
+    #[prost(bool, tag = "4")]
+    pub explicit: bool,
 }
 
 // `woad_fields::client_fields!` below calls this with every entry of its list.
@@ -120,6 +138,12 @@ macro_rules! declare {
             /// An [`IdTokenAlg`]: what signs the answers of userinfo to it; zero: nothing, they are plain JSON.
             #[prost(int32, tag = "75")]
             pub userinfo_signed_response_alg: i32,
+            /// What it has as a client that speaks SAML, and nothing else.
+            #[prost(message, optional, boxed, tag = "84")]
+            pub saml: Option<Box<SamlSettings>>,
+            /// The trust chain on which it rests, if a federation has brought it.
+            #[prost(message, optional, boxed, tag = "85")]
+            pub trust: Option<Box<Trust>>,
             /// SHA-256 of the registration access token that the present one replaced.
             #[prost(bytes = "vec", tag = "60")]
             pub previous_registration_token_hash: Vec<u8>,
@@ -201,6 +225,12 @@ impl Client {
     /// Whether the server computes with the client's secret, so that a hash of it is not enough.
     pub(super) fn computes_with_secret(&self) -> Result<bool, Abort> {
         Ok(self.chosen_algs()?.any(IdTokenAlg::needs_secret) || self.auth_method()? == AuthMethod::ClientSecretJwt)
+    }
+
+    /// Whether it may do anything at this time: it is not suspended, and has not ended with its trust chain.
+    #[must_use]
+    pub fn is_active_at(&self, now: Timestamp) -> bool {
+        self.active && self.trust.as_ref().is_none_or(|trust| now.0 < trust.ends_ms)
     }
 
     /// Whether it may use a grant.

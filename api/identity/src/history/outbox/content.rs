@@ -65,6 +65,9 @@ pub struct Logout {
     /// The session.
     #[prost(string, tag = "4")]
     pub sid: String,
+    /// What a SAML application calls the person.
+    #[prost(message, optional, tag = "5")]
+    pub name_id: Option<woad_saml::NameId>,
 }
 
 /// What a message says.

@@ -12,9 +12,9 @@ use super::scim_include::Include;
 use super::settings::Settings;
 use crate::client::registration::offerable;
 use crate::group::GroupWords;
-use crate::letter_text;
 use crate::scope::ScopeList;
 use crate::user::fields;
+use crate::{federation, letter_text};
 
 /// Bytes of a pattern: it is compiled for every password that is set.
 const MAX_PATTERN: usize = 512;
@@ -102,6 +102,24 @@ pub(super) fn scim_include(words: &str, _: &Settings) -> Verdict {
 pub(super) fn profile_fields(words: &str, _: &Settings) -> Verdict {
     let be = "fields between spaces, each once, such as affiliation=mandatory phone=optional attribute:orcid=mandatory notes=hidden";
     must(words.len() <= MAX_FIELD_WORDS && ProfileFields::parse(words).is_ok(), be)
+}
+
+pub(super) fn words(text: &str, _: &Settings) -> Verdict {
+    must(text.len() <= MAX_GROUP_WORDS, "at most 4 KiB")
+}
+
+pub(super) fn anchors(text: &str, _: &Settings) -> Verdict {
+    must(text.is_empty() || federation::Anchor::parse_all(text).is_some(), federation::ANCHORS_ARE)
+}
+
+pub(super) fn entity_ids(text: &str, all: &Settings) -> Verdict {
+    must(text.split_whitespace().all(federation::is_entity_id), "https URLs without query, between blanks")
+        .and(words(text, all))
+}
+
+pub(super) fn trust_marks(text: &str, all: &Settings) -> Verdict {
+    let holds = text.split_whitespace().all(|mark| federation::mark_type(mark).is_some());
+    must(holds, "JWTs with a trust_mark_type, between blanks").and(words(text, all))
 }
 
 /// The names or ids of so many groups.

@@ -7,8 +7,8 @@ use serde::{Deserialize, Serialize};
 use super::admission::Admission;
 use super::host::HostName;
 use super::limits::{
-    any, domain_name, editable_fields, groups, language, mail_address, page, password_pattern, profile_fields,
-    registration_scopes, scim_include, up_to, urn, within, zero_or_within,
+    anchors, any, domain_name, editable_fields, entity_ids, groups, language, mail_address, page, password_pattern,
+    profile_fields, registration_scopes, scim_include, trust_marks, up_to, urn, within, words, zero_or_within,
 };
 use super::record::Realm;
 use super::registrants::Registrants;

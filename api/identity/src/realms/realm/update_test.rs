@@ -104,6 +104,10 @@ fn every_setting_goes_into_the_record_and_comes_out_again() {
         second_factor_groups: Some(group.id.to_string()),
         passwords_for_administrators_only: Some(true),
         hide_password_form: Some(true),
+        federation_anchors: Some("https://anchor.example".into()),
+        federation_required_marks: Some("https://refeds.org/sirtfi".into()),
+        federation_authorities: Some("https://superior.example".into()),
+        federation_trust_marks: Some("e30.eyJ0cnVzdF9tYXJrX3R5cGUiOiJhIn0.AA".into()),
     };
     let row = patched(&world, &set(all.clone())).unwrap().row;
     let settings = row.settings().unwrap();

@@ -179,6 +179,7 @@ const EVENTS: &[(&str, Effect)] = &[
     ("idm.create", Neither),
     ("idm.delete", Neither),
     ("idm.groups_missing", Neither),
+    ("idm.ambiguous", Neither),
     ("idm.remove_key", Neither),
     ("idm.sync", Neither),
     ("idm.update", Neither),

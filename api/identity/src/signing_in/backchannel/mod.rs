@@ -16,4 +16,4 @@ pub use record::{LogoutsDue, Participant, Participants, SessionClients};
 pub use tell::{due, tell};
 pub use token::token;
 
-pub(crate) use record::{end, note};
+pub(crate) use record::{end, get, note, put};

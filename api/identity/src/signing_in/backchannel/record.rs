@@ -1,6 +1,7 @@
 //! The clients that are to be told when a person's sessions end.
 
 use raft_store_core::{Abort, Index, IndexId, Level, Read, Table, TableId, Timestamp, Tx};
+use woad_saml::NameId;
 
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::tables;
@@ -25,6 +26,9 @@ pub struct Participant {
     /// Whether the session was ended, so that the client is to be told.
     #[prost(bool, tag = "4")]
     pub ended: bool,
+    /// What a SAML application was told that the person is called.
+    #[prost(message, optional, tag = "5")]
+    pub name_id: Option<NameId>,
 }
 
 /// Those of one person, the oldest first.
@@ -68,7 +72,7 @@ impl Index for LogoutsDue {
 }
 
 /// A person's entries that are not forgotten.
-pub(super) fn get(read: &impl Read, at: &(RealmId, UserId)) -> Result<Vec<Participant>, Abort> {
+pub(crate) fn get(read: &impl Read, at: &(RealmId, UserId)) -> Result<Vec<Participant>, Abort> {
     if read.level() < SessionClients::SINCE {
         return Ok(Vec::new());
     }
@@ -77,7 +81,7 @@ pub(super) fn get(read: &impl Read, at: &(RealmId, UserId)) -> Result<Vec<Partic
     Ok(all)
 }
 
-pub(super) fn put(tx: &mut Tx<'_>, at: &(RealmId, UserId), all: Vec<Participant>) -> Result<(), Abort> {
+pub(crate) fn put(tx: &mut Tx<'_>, at: &(RealmId, UserId), all: Vec<Participant>) -> Result<(), Abort> {
     if all.is_empty() {
         tx.delete::<SessionClients>(at)?;
     } else {
@@ -88,11 +92,19 @@ pub(super) fn put(tx: &mut Tx<'_>, at: &(RealmId, UserId), all: Vec<Participant>
 }
 
 /// Notes that a session has signed in to a client that wants to be told of its end.
-pub(crate) fn note(tx: &mut Tx<'_>, at: &(RealmId, UserId), sid: &str, client: &ClientId) -> Result<(), Abort> {
+pub(crate) fn note(
+    tx: &mut Tx<'_>,
+    at: &(RealmId, UserId),
+    sid: &str,
+    client: &ClientId,
+    name_id: Option<NameId>,
+) -> Result<(), Abort> {
     let mut all = get(tx, at)?;
+    let before = all.iter().position(|one| one.sid == sid && one.client == client.as_str());
+    let name_id = name_id.or_else(|| all.get(before?)?.name_id.clone());
     all.retain(|one| one.sid != sid || one.client != client.as_str());
     let until_ms = tx.now().plus_ms(KEPT_MS).0;
-    all.push(Participant { sid: sid.to_owned(), client: client.to_string(), until_ms, ended: false });
+    all.push(Participant { sid: sid.to_owned(), client: client.to_string(), until_ms, ended: false, name_id });
     let surplus = all.len().saturating_sub(MAX_ENTRIES);
     put(tx, at, all.split_off(surplus))
 }

@@ -33,7 +33,13 @@ pub fn tell(tx: &mut Tx<'_>, at: &(RealmId, UserId), mut random: [u8; 10]) -> Re
         let Some(one) = all.iter().position(|one| one.ended).map(|place| all.remove(place)) else { break };
         let id = ClientId::parse(&one.client).map_err(|_| Abort::corrupt("client of a session"))?;
         let url = client::get(tx, &at.0, &id)?.map(|client| client.row.backchannel_logout_uri).unwrap_or_default();
-        let content = Content::Logout(Logout { url, client: one.client, user: at.1.to_string(), sid: one.sid });
+        let content = Content::Logout(Logout {
+            url,
+            client: one.client,
+            user: at.1.to_string(),
+            sid: one.sid,
+            name_id: one.name_id,
+        });
         let valid_until = Some(tx.now().plus_ms(TRIED_MS));
         let new = NewMessage { about: "logout", content: &content, topic: "", valid_until };
         let [.., last] = &mut random;

@@ -27,7 +27,8 @@ pub fn token(
     random: [u8; 16],
 ) -> Result<Option<String>, Abort> {
     let (Ok(realm), Ok(id)) = (RealmId::parse(realm), ClientId::parse(&logout.client)) else { return Ok(None) };
-    let client = client::get(read, &realm, &id)?.filter(|client| client.row.backchannel_logout_uri == logout.url);
+    let client = client::get(read, &realm, &id)?
+        .filter(|client| client.row.backchannel_logout_uri == logout.url && client.row.saml.is_none());
     let (Some(realm), Some(client)) = (realm::get(read, &realm)?, client) else { return Ok(None) };
     let Ok(signer) = keys.id_token_signer(read, &realm.row, &client)? else { return Ok(None) };
     let Ok(user) = UserId::parse(&logout.user) else { return Ok(None) };

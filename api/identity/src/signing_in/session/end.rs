@@ -66,6 +66,20 @@ pub fn end(
     }
 }
 
+/// Ends the session that clients know by this `sid`, at the verified request of one of them. The others are told also if it has
+/// already ended as idle.
+pub(crate) fn end_from_client(
+    tx: &mut Tx<'_>,
+    person: &(RealmId, UserId),
+    sid: &str,
+    caller: &Caller,
+) -> Result<(), Abort> {
+    match records(tx, &person.0, person.1)?.into_iter().find(|session| session.row.sid(&session.key.1) == sid) {
+        Some(session) => remove(tx, &session, "session.sign_out", &Allowed::proven(&person.0, caller)).map(drop),
+        None => backchannel::end(tx, person, |other| other == sid),
+    }
+}
+
 /// Ends all access of a user, and of applications in the user's name: the sessions, and, at every replica once the
 /// transaction is committed, every code, refresh family, access token and one-time link. Returns how many valid
 /// sessions there were.

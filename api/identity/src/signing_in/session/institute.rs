@@ -5,7 +5,7 @@ use raft_store_core::{Abort, Evaluated, Level, Read, Table, TableId, Timestamp, 
 
 use super::end::sign_out;
 use super::list::records;
-use super::record::{Session, Sessions};
+use super::record::{InstituteSession, Session, Sessions};
 use crate::access::Caller;
 use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
@@ -14,32 +14,6 @@ use crate::tables;
 
 /// People of one name at an institute whose sessions are ended. Only a name that is no identifier has more than one.
 const MAX_NAMESAKES: usize = 4;
-
-/// A session at an institute. Parts that were not named are empty.
-#[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct InstituteSession {
-    /// The identity manager.
-    #[prost(string, tag = "1")]
-    pub manager: String,
-    /// The institute's entity id.
-    #[prost(string, tag = "2")]
-    pub institute: String,
-    /// The person's `NameID`.
-    #[prost(string, tag = "3")]
-    pub name: String,
-    /// Its `Format`.
-    #[prost(string, tag = "4")]
-    pub format: String,
-    /// Its `NameQualifier`.
-    #[prost(string, tag = "5")]
-    pub name_qualifier: String,
-    /// Its `SPNameQualifier`.
-    #[prost(string, tag = "6")]
-    pub sp_name_qualifier: String,
-    /// The `SessionIndex`.
-    #[prost(string, tag = "7")]
-    pub index: String,
-}
 
 /// That somebody has sessions under a name.
 #[derive(Clone, PartialEq, Eq, prost::Message)]

@@ -19,11 +19,11 @@ mod tests;
 pub use acr::Acr;
 pub use end::{NoSuchSession, end, end_all_access, sign_out};
 pub(crate) use institute::InstituteNames;
-pub use institute::{InstituteSession, began_at, end_from_institute};
+pub use institute::{began_at, end_from_institute};
 pub use list::SessionId;
 pub(crate) use list::list;
 pub use live::{LiveSession, NoSession, live, touch, touch_is_due};
-pub use record::{Amr, Evidence, Session, Sessions, SessionsByUser, SessionsOfUser};
+pub use record::{Amr, Evidence, InstituteSession, Session, Sessions, SessionsByUser, SessionsOfUser};
 pub use start::{MAX_SESSIONS, SessionSeed};
 
 pub(crate) use end::{end_others, purge};
@@ -35,3 +35,4 @@ pub(crate) use testing::start;
 pub const RECENT_MS: u64 = 15 * 60 * 1000;
 /// How often the use of a session is recorded, in ms: rarely enough that browsing causes few writes.
 pub const TOUCH_EVERY_MS: u64 = 5 * 60 * 1000;
+pub(crate) use end::end_from_client;

@@ -2,7 +2,6 @@
 
 use raft_store_core::{Abort, Index, IndexId, Set, SetId, Table, TableId, Through, Timestamp};
 
-use super::institute::InstituteSession;
 use super::list::SessionId;
 use crate::ids::{RealmId, UserId};
 use crate::opaque::TokenHash;
@@ -98,6 +97,32 @@ impl Evidence {
     pub fn amr(&self) -> Result<Amr, Abort> {
         Amr::from_stored(self.method)
     }
+}
+
+/// A session at an institute. Parts that were not named are empty.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct InstituteSession {
+    /// The identity manager.
+    #[prost(string, tag = "1")]
+    pub manager: String,
+    /// The institute's entity id.
+    #[prost(string, tag = "2")]
+    pub institute: String,
+    /// The person's `NameID`.
+    #[prost(string, tag = "3")]
+    pub name: String,
+    /// Its `Format`.
+    #[prost(string, tag = "4")]
+    pub format: String,
+    /// Its `NameQualifier`.
+    #[prost(string, tag = "5")]
+    pub name_qualifier: String,
+    /// Its `SPNameQualifier`.
+    #[prost(string, tag = "6")]
+    pub sp_name_qualifier: String,
+    /// The `SessionIndex`.
+    #[prost(string, tag = "7")]
+    pub index: String,
 }
 
 /// A session's record.

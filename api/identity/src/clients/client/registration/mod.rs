@@ -9,6 +9,7 @@
 //! | a person | goes after [`IDLE_MS`] | stays until its owner deletes it |
 
 mod assign;
+mod federated;
 mod life;
 mod manage;
 mod metadata;
@@ -27,6 +28,7 @@ mod power_test;
 mod tests;
 
 pub use assign::{OwnerError, add_owner, remove_owner, set_token};
+pub use federated::{Member, is_chain_due, register_member};
 pub use life::{due, expire, note_use, use_is_due};
 pub use manage::{Managed, is_token, look, redeem, remove, replace};
 pub use metadata::Metadata;

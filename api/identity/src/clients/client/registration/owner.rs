@@ -58,7 +58,7 @@ pub(super) fn disown(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId) -> Res
 /// goes as before when it is no longer used.
 pub(crate) fn claim(tx: &mut Tx<'_>, client: &Stored<Clients>, user: UserId) -> Result<(), Abort> {
     let (realm, id) = &client.key;
-    if !client.row.client_name.starts_with(OIDC_AGENT) || !are_there(tx) {
+    if !client.row.client_name.starts_with(OIDC_AGENT) || client.row.trust.is_some() || !are_there(tx) {
         return Ok(());
     }
     let registered_itself = registration(tx, realm, id)?.is_some_and(|row| row.registered_by.is_empty());

@@ -1,0 +1,160 @@
+//! Clients that speak SAML: what their records have beside that of any client, and how one is found by its entity id.
+
+use aws_lc_rs::digest::{SHA256, digest};
+use raft_store_core::{Abort, Level, Read, Stored, Table, TableId, Tx};
+use woad_saml::{Application, NameId};
+
+use super::kinds::{AuthMethod, GrantType};
+use super::patch::{ClientPatch, InvalidClient};
+use super::record::{Client, Clients};
+use crate::ids::{ClientId, RealmId};
+use crate::{tables, text};
+
+/// The kinds of names by which an application may know people, with their formats.
+pub(crate) const NAME_IDS: [(&str, &str); 4] = [
+    ("persistent", NameId::PERSISTENT),
+    ("transient", NameId::TRANSIENT),
+    ("email", NameId::EMAIL),
+    ("username", NameId::UNSPECIFIED),
+];
+const METADATA: &str = "saml_metadata";
+const MAX_ATTRIBUTES: usize = 32;
+
+/// See the module.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct SamlSettings {
+    /// What its metadata say.
+    #[prost(message, required, tag = "1")]
+    pub application: Application,
+    /// The kind of name by which it knows people; empty: the one that it asks for.
+    #[prost(string, tag = "2")]
+    pub name_id: String,
+    /// Its attributes, each as `ATTRIBUTE=claim`; none: the usual ones.
+    #[prost(string, repeated, tag = "3")]
+    pub attributes: Vec<String>,
+    /// Whether its assertions are encrypted.
+    #[prost(bool, tag = "4")]
+    pub encrypt: bool,
+}
+
+/// Whose an entity id is.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub(crate) struct SamlEntity {
+    #[prost(string, tag = "1")]
+    client: String,
+}
+
+/// These by realm and the SHA-256 of the entity id.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct SamlEntities;
+
+impl Table for SamlEntities {
+    type Key = (RealmId, [u8; 32]);
+    type Row = SamlEntity;
+    type Indexes = ();
+    type Sets = ();
+    const ID: TableId = tables::SAML_ENTITIES;
+    const NAME: &'static str = "entity ids of clients";
+    const SINCE: Level = Level::PEOPLE;
+}
+
+fn key(realm: &RealmId, entity_id: &str) -> (RealmId, [u8; 32]) {
+    (realm.clone(), digest(&SHA256, entity_id.as_bytes()).as_ref().try_into().unwrap_or_default())
+}
+
+/// The client with this entity id.
+pub(crate) fn by_entity_id(
+    read: &impl Read,
+    realm: &RealmId,
+    entity_id: &str,
+) -> Result<Option<Stored<Clients>>, Abort> {
+    if read.level() < SamlEntities::SINCE {
+        return Ok(None);
+    }
+    let Some(entity) = read.get::<SamlEntities>(&key(realm, entity_id))? else { return Ok(None) };
+    super::get(read, realm, &ClientId::parse(&entity.row.client).map_err(|_| Abort::corrupt("client of an entity id"))?)
+}
+
+/// Follows a change of a client's record; `None`: there was none, or is none any more. After an error nothing was written.
+pub(super) fn follow(
+    tx: &mut Tx<'_>,
+    (realm, id): (&RealmId, &ClientId),
+    rows: [Option<&Client>; 2],
+) -> Result<Result<(), InvalidClient>, Abort> {
+    let [old, new] = rows.map(|row| Some(key(realm, &row?.saml.as_ref()?.application.entity_id)));
+    if old == new {
+        return Ok(Ok(()));
+    }
+    if let Some(new) = new {
+        if tx.get::<SamlEntities>(&new)?.is_some() {
+            return Ok(Err(InvalidClient { field: METADATA, why: "with an entityID that no other client has" }));
+        }
+        // Cannot fail with `Taken`: the table has no unique index.
+        let _ = tx.put::<SamlEntities>(new, SamlEntity { client: id.to_string() })?;
+    }
+    if let Some(old) = old {
+        tx.delete::<SamlEntities>(&old)?;
+    }
+    Ok(Ok(()))
+}
+
+fn is_mapping(line: &str) -> bool {
+    let parts = line.rsplit_once('=');
+    parts.is_some_and(|parts| <[&str; 2]>::from(parts).iter().all(|part| text::check(part.trim(), 1, 256).is_ok()))
+}
+
+impl SamlSettings {
+    fn check(&self) -> Result<(), InvalidClient> {
+        let invalid = |field, why| Err(InvalidClient { field, why });
+        if !self.name_id.is_empty() && !NAME_IDS.iter().any(|(name, _)| *name == self.name_id) {
+            invalid("saml_name_id", "persistent, transient, email or username")
+        } else if self.attributes.len() > MAX_ATTRIBUTES || !self.attributes.iter().all(|line| is_mapping(line)) {
+            invalid("saml_attributes", "at most 32, each as ATTRIBUTE=claim")
+        } else if self.encrypt && self.application.encryption_certificate.is_empty() {
+            invalid("saml_encrypt", "false: its metadata have no RSA key of at least 2048 bits for encryption")
+        } else {
+            Ok(())
+        }
+    }
+}
+
+impl ClientPatch {
+    /// Sets the fields for SAML, and those that follow from them.
+    pub(super) fn set_saml(&self, row: &mut Client, level: Level) -> Result<(), InvalidClient> {
+        let invalid = |why| InvalidClient { field: METADATA, why };
+        if let Some(metadata) = &self.saml_metadata {
+            if level < SamlEntities::SINCE || row.dynamically_registered {
+                return Err(invalid("for a client of the organisation's, in a cluster whose upgrade is finalised"));
+            }
+            let application = Application::parse(metadata).map_err(invalid)?;
+            row.redirect_uris =
+                application.consumers.values().chain([&application.default_consumer]).cloned().collect();
+            row.redirect_uris.sort();
+            row.redirect_uris.dedup();
+            if !row.redirect_uris.iter().all(|uri| uri.starts_with("http") && super::is_redirect_uri(uri)) {
+                return Err(invalid("with https addresses for AssertionConsumerService"));
+            }
+            if self.backchannel_logout_uri.is_none() {
+                row.backchannel_logout_uri.clone_from(&application.soap_logout_url);
+            }
+            row.saml.get_or_insert_default().application = application;
+        }
+        let Some(saml) = &mut row.saml else {
+            let is_meant = self.saml_name_id.is_some() || self.saml_attributes.is_some() || self.saml_encrypt.is_some();
+            return if is_meant { Err(invalid("needed for the other settings of SAML")) } else { Ok(()) };
+        };
+        saml.name_id = self.saml_name_id.as_ref().unwrap_or(&saml.name_id).trim().to_ascii_lowercase();
+        if let Some(lines) = &self.saml_attributes {
+            saml.attributes = lines.iter().filter(|line| !line.is_empty()).cloned().collect();
+        }
+        saml.encrypt = self.saml_encrypt.unwrap_or(saml.encrypt);
+        // Its requests become those of a client with a secret. It has none, so it gets no token.
+        row.grant_types = vec![GrantType::AuthorizationCode.stored()];
+        row.token_endpoint_auth_method = AuthMethod::ClientSecretBasic.stored();
+        row.code_challenge_method = 0;
+        (row.require_pushed_authorization_requests, row.require_signed_request_object) = (false, false);
+        row.response_types.clear();
+        row.secrets.clear();
+        saml.check()
+    }
+}
