@@ -51,8 +51,8 @@ pub use realms::{realm, restore, settings};
 pub use signing_in::{backchannel, continuation, csrf, factor, link, logout, password, pending, session, signin};
 pub use tables::{late_indexes, tables};
 pub use tokens::{
-    audience, authorize, binding, code, consent, device, direct, discovery, exchange, grant, keys, policy, presented,
-    realm_scope, refresh, scope, token,
+    audience, authorize, binding, code, consent, device, direct, discovery, exchange, federation, grant, keys, policy,
+    presented, realm_scope, refresh, saml, scope, token,
 };
 
 use history::event;

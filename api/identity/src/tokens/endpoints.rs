@@ -1,5 +1,7 @@
 //! Where a realm's endpoints are.
 
+use super::federation::CONFIGURATION_PATH;
+
 /// The authorization endpoint. Like all paths here, at the issuer's host.
 pub const AUTHORIZATION_PATH: &str = "/authorize";
 /// Where clients push authorization requests (RFC 9126).
@@ -29,7 +31,8 @@ pub const DISCOVERY_PATH: &str = "/.well-known/openid-configuration";
 const METADATA_PATH: &str = "/.well-known/oauth-authorization-server";
 
 /// What is below an issuer's path, and leads to ours: the addresses that applications of Keycloak have in their settings.
-const BELOW_ISSUER: [(&str, &str); 12] = [
+const BELOW_ISSUER: [(&str, &str); 13] = [
+    (CONFIGURATION_PATH, CONFIGURATION_PATH),
     (DISCOVERY_PATH, DISCOVERY_PATH),
     (METADATA_PATH, METADATA_PATH),
     ("/protocol/openid-connect/auth", AUTHORIZATION_PATH),

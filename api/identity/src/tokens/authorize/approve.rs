@@ -85,7 +85,7 @@ pub fn approve(
     }
     if !granted.grant.sid.is_empty() {
         let person = (realm.key.clone(), granted.grant.user()?);
-        backchannel::note(tx, &person, &granted.grant.sid, &granted.ask.client.key.1)?;
+        backchannel::note(tx, &person, &granted.grant.sid, &granted.ask.client.key.1, None)?;
     }
     let (request, now) = (arrival.request, tx.now());
     let code = OpaqueToken::from_random(&seed.code);

@@ -185,7 +185,8 @@ pub(super) fn evaluate_with(
         && !request.prompts().has(Prompt::Consent)
         && (client.row.approved_for_everybody || consent::covers(read, &realm.key, &at, &scopes)?);
     let audience = request.audience();
-    let sid = if client.row.backchannel_logout_uri.is_empty() { String::new() } else { session.sid() };
+    let is_told = !client.row.backchannel_logout_uri.is_empty() || client.row.saml.is_some();
+    let sid = if is_told { session.sid() } else { String::new() };
     let grant = Grant { sid, ..Grant::new(read, &client.key.1, session, &scopes, &audience) };
     let ask = ConsentAsk {
         client,
@@ -233,11 +234,15 @@ pub(super) fn check_client(
 /// What is wrong with the way in which the request came, or in which its answer is to go.
 fn unfit_way(client: &Client, target: &Target, request: &AuthorizationRequest) -> Option<AuthorizeError> {
     let pushes = client.require_pushed_authorization_requests;
+    // Nobody has registered it, so each of its requests has to prove that it is its own.
+    let is_automatic = client.trust.as_ref().is_some_and(|trust| !trust.explicit);
     if pushes && request.pushed().is_none() {
         Some(bad("request_uri", "this client has to push its requests"))
     } else if pushes && request.redirect_uri().is_none() {
         Some(bad("redirect_uri", "missing"))
-    } else if client.require_signed_request_object && !request.is_signed() {
+    } else if (client.require_signed_request_object || (is_automatic && request.pushed().is_none()))
+        && !request.is_signed()
+    {
         Some(bad("request", "this client has to sign its requests"))
     } else if request.address().form_post && is_own_scheme(&target.registered) {
         Some(bad("response_mode", "form_post needs an http or https redirect URI"))

@@ -8,6 +8,7 @@ use super::redirect::{self, RedirectUrl};
 use crate::client::{self, AuthMethod, Clients};
 use crate::ids::ClientId;
 use crate::realm::{Realm, Realms};
+use crate::saml::ANSWER_PATH;
 
 /// Where a request wants its answer, as sent.
 pub(super) struct Address<'a> {
@@ -28,6 +29,8 @@ pub(super) struct Target {
     pub(super) issuer: String,
     /// Whether the answer is posted.
     form_post: bool,
+    /// Whether it goes to a page of ours, which makes a SAML response of it.
+    is_saml: bool,
 }
 
 impl Target {
@@ -51,6 +54,7 @@ impl Target {
             state: wanted.state.map(str::to_owned),
             form_post: wanted.form_post && !redirect::is_own_scheme(registered),
             issuer: realm.issuer.clone(),
+            is_saml: client.row.saml.is_some(),
         })
     }
 
@@ -58,6 +62,9 @@ impl Target {
     pub(super) fn answer(&self, parameters: &[(&str, &str)]) -> RedirectUrl {
         let state = self.state.as_deref().map(|state| ("state", state));
         let all: Vec<_> = parameters.iter().copied().chain(state).chain([("iss", self.issuer.as_str())]).collect();
+        if self.is_saml {
+            return RedirectUrl::new(ANSWER_PATH, &all);
+        }
         if self.form_post { RedirectUrl::posting(&self.uri, &all) } else { RedirectUrl::new(&self.uri, &all) }
     }
 
@@ -76,5 +83,8 @@ pub(super) fn client_and_target(
 ) -> Result<Result<(Stored<Clients>, Target), PageFault>, Abort> {
     let Ok(id) = ClientId::parse(wanted.client_id) else { return Ok(Err(PageFault::ClientUnknown)) };
     let Some(client) = client::get(read, &realm.key, &id)? else { return Ok(Err(PageFault::ClientUnknown)) };
+    if !client.row.is_active_at(read.now()) {
+        return Ok(Err(PageFault::ClientSuspended));
+    }
     Ok(Target::find(&realm.row, &client, wanted).map(|target| (client, target)))
 }

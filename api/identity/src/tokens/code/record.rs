@@ -56,7 +56,7 @@ pub struct AuthorizationCode {
 }
 
 impl AuthorizationCode {
-    pub(super) fn grant(&self) -> Result<&Grant, Abort> {
+    pub(crate) fn grant(&self) -> Result<&Grant, Abort> {
         self.grant.as_ref().ok_or_else(|| Abort::corrupt("code without grant"))
     }
 

@@ -134,7 +134,7 @@ fn proven(
     client: &AuthenticatedClient,
     presented: &PresentedCode<'_>,
 ) -> Result<(), RedeemError> {
-    if held.client_id != client.id().as_str() {
+    if held.client_id != client.id().as_str() || client.record().saml.is_some() {
         return Err(RedeemError::OtherClient);
     }
     let same = presented.redirect_uri.map_or(!code.redirect_uri_sent, |sent| sent == code.redirect_uri);

@@ -137,7 +137,7 @@ pub fn live(read: &impl Read, realm: &RealmId, token: &VerifiedToken) -> Result<
     };
     Ok(match client::get(read, realm, &token.client)? {
         None => Err(Inactive::ClientGone),
-        Some(client) if !client.row.active => Err(Inactive::ClientSuspended),
+        Some(client) if !client.row.is_active_at(read.now()) => Err(Inactive::ClientSuspended),
         Some(client) if token.jti.revision.0 <= client.row.status_changed_revision => Err(Inactive::ClientEnded),
         Some(client) => Ok(Live { client, user }),
     })

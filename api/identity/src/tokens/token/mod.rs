@@ -66,4 +66,5 @@ pub use present::present_scopes;
 pub use profile::{Profile, WLCG_ANY_AUDIENCE};
 pub use rehearse::{Rehearsal, rehearse};
 pub use revoke::{NoSuchToken, Revocation, end_all, revoke, revoke_by_id};
+pub(crate) use userinfo::claims_without_token;
 pub use userinfo::{Userinfo, UserinfoRefused, userinfo};

@@ -9,6 +9,7 @@ use super::judge::{OPENID, still_given};
 use super::live::{Inactive, live};
 use super::person::{Person, WLCG_GROUPS};
 use super::profile::Profile;
+use crate::grant::LiveGrant;
 use crate::keys::{IdTokenSigner, KeyCache, NoKey, SignError};
 use crate::realm::Realms;
 use crate::scope::ScopeList;
@@ -84,6 +85,23 @@ pub fn userinfo(
     }
     out.extend(told(&person, &scopes, &token.claims));
     Ok(Ok(Userinfo { claims: out, signer }))
+}
+
+/// What a client that gets no tokens may know of somebody by these scopes. Groups stand under `groups` in every profile.
+pub(crate) fn claims_without_token(
+    read: &impl Read,
+    realm: &Stored<Realms>,
+    LiveGrant { client, user }: LiveGrant,
+    scopes: &ScopeList,
+) -> Result<Map<String, Value>, Abort> {
+    let person = Person::of(read, realm, user)?.in_sector(read, realm, &client.row.pairwise_sector)?;
+    let scopes = still_given(read, realm, &client, &person, scopes)?;
+    let profile = Profile::choose(&client.row.scopes()?, realm.row.default_profile()?);
+    let mut out = person.whole(&scopes, profile);
+    out.insert("sub".into(), person.subject().to_string().into());
+    let groups = person.named_groups(&scopes, profile);
+    out.entry("groups").or_insert_with(|| groups.iter().map(|name| name.trim_start_matches('/')).collect());
+    Ok(out)
 }
 
 /// What a token with these claims tells of its person by these scopes.

@@ -1,0 +1,102 @@
+//! The key by which a federation knows a realm. It is not rotated with those of tokens, because superiors are given it by hand.
+
+use aws_lc_rs::digest::{SHA256, digest};
+use aws_lc_rs::rand::SystemRandom;
+use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair as _};
+use base64::Engine as _;
+use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use raft_store_core::{Abort, Level, Read, Sealed, Table, TableId, Tx, TxDecision};
+use serde_json::{Value, json};
+use zeroize::Zeroizing;
+
+use crate::ids::RealmId;
+use crate::tables;
+
+/// A realm's key.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub(crate) struct FederationKey {
+    /// In PKCS 8, sealed.
+    #[prost(bytes = "vec", tag = "1")]
+    sealed: Vec<u8>,
+}
+
+/// These by realm.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct FederationKeys;
+
+impl Table for FederationKeys {
+    type Key = RealmId;
+    type Row = FederationKey;
+    type Indexes = ();
+    type Sets = ();
+    const ID: TableId = tables::FEDERATION_KEYS;
+    const NAME: &'static str = "keys for OpenID Federation";
+    const SINCE: Level = Level::PEOPLE;
+}
+
+/// A key that signs by ES256, and is named by its thumbprint (RFC 7638).
+#[derive(Debug)]
+pub struct EntityKey {
+    pair: EcdsaKeyPair,
+    kid: String,
+    x: String,
+    y: String,
+}
+
+impl EntityKey {
+    /// A new one in PKCS 8; `None`: there is no randomness.
+    #[must_use]
+    pub fn generate() -> Option<Zeroizing<Vec<u8>>> {
+        let made = EcdsaKeyPair::generate_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, &SystemRandom::new());
+        Some(Zeroizing::new(made.ok()?.as_ref().to_vec()))
+    }
+
+    /// From PKCS 8; `None`: it is no key of P-256.
+    #[must_use]
+    pub fn parse(pkcs8: &[u8]) -> Option<Self> {
+        let pair = EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, pkcs8).ok()?;
+        let (x, y) = pair.public_key().as_ref().get(1..)?.split_at_checked(32)?;
+        let [x, y] = [x, y].map(|half| BASE64_URL_SAFE_NO_PAD.encode(half));
+        let members = format!(r#"{{"crv":"P-256","kty":"EC","x":"{x}","y":"{y}"}}"#);
+        Some(Self { pair, kid: BASE64_URL_SAFE_NO_PAD.encode(digest(&SHA256, members.as_bytes())), x, y })
+    }
+
+    /// Its public half.
+    #[must_use]
+    pub fn jwk(&self) -> Value {
+        json!({ "kty": "EC", "crv": "P-256", "x": self.x, "y": self.y, "kid": self.kid, "use": "sig", "alg": "ES256" })
+    }
+
+    /// A JWT of this type; `None`: the machine's cryptography fails.
+    #[must_use]
+    pub fn sign(&self, typ: &str, claims: &Value) -> Option<String> {
+        let header = json!({ "alg": "ES256", "kid": self.kid, "typ": typ });
+        let input = [&header, claims].map(|part| BASE64_URL_SAFE_NO_PAD.encode(part.to_string())).join(".");
+        let signature = self.pair.sign(&SystemRandom::new(), input.as_bytes()).ok()?;
+        Some(format!("{input}.{}", BASE64_URL_SAFE_NO_PAD.encode(signature)))
+    }
+}
+
+/// A realm's key; `None`: it has none yet. The cluster's upgrade has to be finalised.
+///
+/// # Errors
+/// When storage fails, or this node is sealed.
+pub fn key(read: &impl Read, realm: &RealmId) -> Result<Option<EntityKey>, Abort> {
+    let Some(stored) = read.get::<FederationKeys>(realm)? else { return Ok(None) };
+    let pkcs8 = read.open::<FederationKeys>(realm, &Sealed(stored.row.sealed))?;
+    EntityKey::parse(&pkcs8).map(Some).ok_or_else(|| Abort::corrupt("key for OpenID Federation"))
+}
+
+/// Gives a realm the key of [`EntityKey::generate`], unless it has one. Returns the one that it has now.
+///
+/// # Errors
+/// When storage fails, or this node is sealed.
+pub fn keep_key(tx: &mut Tx<'_>, realm: &RealmId, pkcs8: &[u8]) -> Result<TxDecision<Option<EntityKey>>, Abort> {
+    if let Some(key) = key(tx, realm)? {
+        return Ok(TxDecision::NoWrite(Some(key)));
+    }
+    let Sealed(sealed) = tx.seal::<FederationKeys>(realm, pkcs8)?;
+    // Cannot fail with `Taken`: the table has no unique index.
+    let _ = tx.put::<FederationKeys>(realm.clone(), FederationKey { sealed })?;
+    Ok(TxDecision::Commit(EntityKey::parse(pkcs8)))
+}

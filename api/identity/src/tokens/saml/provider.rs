@@ -1,0 +1,70 @@
+//! A realm as identity provider: its addresses, and its key. That key is not rotated with those of tokens, because applications
+//! are given its certificate by hand.
+
+use raft_store_core::{Abort, Level, Read, Sealed, Stored, Table, TableId, Tx, TxDecision};
+use woad_saml::{IdentityProvider, KeyPairs};
+
+use super::{LOGOUT_PATH, METADATA_PATH, SIGN_IN_PATH};
+use crate::discovery::endpoint;
+use crate::ids::RealmId;
+use crate::realm::{Realm, Realms};
+use crate::tables;
+
+/// A key with its certificate.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub(crate) struct SamlKey {
+    /// Both in PEM, sealed.
+    #[prost(bytes = "vec", tag = "1")]
+    sealed: Vec<u8>,
+}
+
+/// These by realm.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct SamlKeys;
+
+impl Table for SamlKeys {
+    type Key = RealmId;
+    type Row = SamlKey;
+    type Indexes = ();
+    type Sets = ();
+    const ID: TableId = tables::SAML_KEYS;
+    const NAME: &'static str = "keys for SAML applications";
+    const SINCE: Level = Level::PEOPLE;
+}
+
+pub(super) fn address(realm: &Realm, path: &str) -> String {
+    endpoint(&realm.issuer, path)
+}
+
+/// The realm as identity provider; `None`: it has no key yet.
+///
+/// # Errors
+/// When storage fails, or this node is sealed.
+pub fn provider(read: &impl Read, realm: &Stored<Realms>) -> Result<Option<IdentityProvider>, Abort> {
+    let stored = if read.level() < SamlKeys::SINCE { None } else { read.get::<SamlKeys>(&realm.key)? };
+    let Some(stored) = stored else { return Ok(None) };
+    let pem = read.open::<SamlKeys>(&realm.key, &Sealed(stored.row.sealed))?;
+    let keys = str::from_utf8(&pem).ok().and_then(|pem| KeyPairs::parse(pem).ok());
+    let [entity_id, sign_in_url, logout_url] =
+        [METADATA_PATH, SIGN_IN_PATH, LOGOUT_PATH].map(|path| address(&realm.row, path));
+    Ok(Some(IdentityProvider {
+        entity_id,
+        sign_in_url,
+        logout_url,
+        keys: keys.ok_or_else(|| Abort::corrupt("key for SAML"))?,
+    }))
+}
+
+/// Gives a realm the key of [`KeyPairs::generate`], unless it has one. The cluster's upgrade has to be finalised.
+///
+/// # Errors
+/// When storage fails, or this node is sealed.
+pub fn keep_key(tx: &mut Tx<'_>, realm: &RealmId, pem: &str) -> Result<TxDecision<()>, Abort> {
+    if tx.get::<SamlKeys>(realm)?.is_some() {
+        return Ok(TxDecision::NoWrite(()));
+    }
+    let Sealed(sealed) = tx.seal::<SamlKeys>(realm, pem.as_bytes())?;
+    // Cannot fail with `Taken`: the table has no unique index.
+    let _ = tx.put::<SamlKeys>(realm.clone(), SamlKey { sealed })?;
+    Ok(TxDecision::Commit(()))
+}
