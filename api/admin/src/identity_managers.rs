@@ -11,7 +11,7 @@ use woad_identity::opaque::OpaqueToken;
 use woad_identity::step::Step;
 use woad_identity::{DomainError, GroupId, ManagerId, UserId};
 use woad_sources::trial::{self, Findings, Tried};
-use woad_sources::{Asker, saml};
+use woad_sources::{Asker, with_key};
 use woad_wire::idm::{
     CreateManager, CreateScimKey, MovePerson, SHOW, Settings, Synchronise, TryManager, UpdateManager,
 };
@@ -67,8 +67,7 @@ pub(crate) async fn create(call: Call<CreateManager>) -> Result<Created<Status>,
     let wrong = |_| bad("id: at most 32 lower-case letters, digits and inner hyphens; not local or new");
     let (id, body) = (ManagerId::parse(&call.body.id).map_err(wrong)?, &call.body);
     let change =
-        saml::with_key(&asker(&call).await?, &call.realm_id()?, change(Some(&body.preset), &body.settings, None))
-            .await?;
+        with_key(&asker(&call).await?, &call.realm_id()?, change(Some(&body.preset), &body.settings, None)).await?;
     let body = save(&call, &id, &change, body.untested).await?;
     Ok(Created { location: Some(SHOW.at(&[call.realm_id()?.as_str(), id.as_str()])), replayed: false, body })
 }

@@ -44,6 +44,12 @@ impl Change {
             |name: &String| PRESETS.iter().any(|one| one.id.eq_ignore_ascii_case(name) && one.kind == idm::Kind::Saml);
         self.preset.as_ref().is_some_and(is_saml) && self.values.get(idm::SAML_KEY.name).is_none_or(Option::is_none)
     }
+
+    /// Whether it makes a manager for a provider in an OpenID Federation.
+    #[must_use]
+    pub fn joins_federation(&self) -> bool {
+        self.preset.as_ref().is_some_and(|name| name.eq_ignore_ascii_case("openid-federation"))
+    }
 }
 
 /// Why an identity manager was not made, changed or deleted.

@@ -24,7 +24,12 @@ fn defaults_and_presets_are_in_the_form_that_is_kept() {
 #[test]
 fn each_preset_names_what_is_missing_and_needs_no_more_than_it_asks_for() {
     let world = World::new();
-    for preset in PRESETS {
+    // For these a node makes a key first: the tests with real nodes have them.
+    let needs_key = |id: &str| {
+        let change = crate::Change { preset: Some(id.to_owned()), ..crate::Change::default() };
+        change.lacks_key() || change.joins_federation()
+    };
+    for preset in PRESETS.iter().filter(|preset| !needs_key(preset.id)) {
         let filled = |setting: &&'static idm::Setting| {
             let value = match (setting.name, setting.value) {
                 ("servers", _) => "ldaps://dc.example",

@@ -6,11 +6,13 @@ use time::macros::format_description;
 use url::Url;
 use woad_fields::idm::{self, Kind, Setting, Type};
 use woad_identity::client::{AssertionAlg, AuthMethod};
+use woad_identity::federation::{ANCHORS_ARE, Anchor};
 use woad_identity::group::GroupName;
 use woad_identity::{ManagerId, domain, text};
 use x509_parser::pem::Pem;
 use zeroize::Zeroizing;
 
+use crate::federation::own;
 use crate::mapping::Mapping;
 use crate::provider::TENANT;
 use crate::source::{LOCAL, Source};
@@ -195,12 +197,26 @@ fn is_one_filter(filter: &str) -> bool {
     filter.starts_with('(') && closed == Some(filter.len() - 1)
 }
 
+fn federated(source: &Source) -> Result<(), InvalidSetting> {
+    needs(source, &[idm::TRUST_ANCHORS])?;
+    if Anchor::parse_all(source.text(idm::TRUST_ANCHORS)).is_none() {
+        Err(InvalidSetting::new(idm::TRUST_ANCHORS, ANCHORS_ARE))
+    } else if own::client_key(source).is_none() {
+        Err(InvalidSetting::new(idm::PRIVATE_KEY, "a private key of P-256 in PEM (PKCS 8)"))
+    } else if source.text(idm::AUTHORIZATION_URL).is_empty() {
+        Ok(())
+    } else {
+        Err(InvalidSetting::new(idm::AUTHORIZATION_URL, "empty: the addresses are those of its trust chain"))
+    }
+}
+
 fn provider(source: &Source, others: &[&Source]) -> Result<(), InvalidSetting> {
     needs(source, &[idm::ISSUER, idm::CLIENT_ID])?;
     match source.text(idm::CLIENT_AUTH) {
         "basic" | "post" => needs(source, &[idm::CLIENT_SECRET])?,
         _ if source.kind == Kind::OAuth2 => return Err(InvalidSetting::new(idm::CLIENT_AUTH, "basic or post")),
         "apple" => needs(source, &[idm::TEAM_ID, idm::KEY_ID, idm::PRIVATE_KEY])?,
+        "federation" => federated(source)?,
         _ => needs(source, &[idm::PRIVATE_KEY])?,
     }
     if source.kind == Kind::OAuth2 {

@@ -11,6 +11,7 @@ mod change;
 mod check;
 mod claims;
 pub mod endpoint;
+pub mod federation;
 pub mod groups;
 pub mod keys;
 pub mod lint;

@@ -62,7 +62,7 @@ impl World {
     pub(crate) fn take_at(&self, manager: &str, attributes: &Value, read_ms: u64) -> Taken {
         let (source, caller) = (self.source(manager), Caller::system());
         let claims = Claims::of_json(attributes.as_object().unwrap());
-        let said = Said { claims, groups: None, disabled: attributes.get("disabled").is_some() };
+        let said = Said { id: None, claims, groups: None, disabled: attributes.get("disabled").is_some() };
         let person = Mapping::of(&source).unwrap().person(&said).unwrap();
         let seed: [u8; 16] = [self.revision().0.to_be_bytes(); 2].concat().try_into().unwrap();
         let (mut notes, mut placed) = (person.notes.clone(), Vec::new());

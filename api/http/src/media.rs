@@ -18,6 +18,8 @@ pub enum Media {
     Token,
     /// `application/scim+json`, or `application/json` (RFC 7644 §3.1).
     Scim,
+    /// An entity statement of OpenID Federation, or a trust chain that begins with one.
+    Statement,
 }
 
 impl Media {
@@ -28,6 +30,7 @@ impl Media {
             Self::Json => &["application/json"],
             Self::Token => &["text/plain", "application/json", "application/x-www-form-urlencoded"],
             Self::Scim => &["application/scim+json", "application/json"],
+            Self::Statement => &["application/entity-statement+jwt", "application/trust-chain+json"],
         }
     }
 

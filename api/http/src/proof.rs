@@ -22,6 +22,16 @@ pub(crate) struct Completing<'a> {
 }
 
 impl Services {
+    /// Completes the proof of a client that was registered after its request came.
+    pub async fn complete_proof(
+        &self,
+        context: &RequestContext,
+        realm: &Stored<Realms>,
+        credentials: &mut Credentials,
+    ) {
+        Completing { services: self, context, realm }.complete(credentials).await;
+    }
+
     /// The keys at the `jwks_uri` of the client that a request object names; `None`: it has none, or they can't be fetched.
     pub async fn keys_for_request(
         &self,

@@ -11,9 +11,9 @@ use crate::testing::{Answer, World};
 /// A token by client credentials: number of allocations, and their bytes. Sending the request and reading its answer
 /// count as well. The number varies by one: the crypto provider first encodes an ES256 signature in 70 to 72 bytes, and
 /// copies it, with one more allocation, unless it has 72. Mostly it copies, and the figure includes that.
-const TOKEN: (u64, u64) = (186, 23_200);
+const TOKEN: (u64, u64) = (186, 23_500);
 /// Introspection of that token.
-const INTROSPECTION: (u64, u64) = (265, 25_900);
+const INTROSPECTION: (u64, u64) = (265, 26_200);
 
 /// Requests before the measured one, to fill caches and initialise lazy statics.
 const WARM: usize = 3;

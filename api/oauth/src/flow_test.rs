@@ -197,6 +197,8 @@ fn every_route_says_what_it_requires() {
             "GET /.well-known/openid-configuration Public",
             "GET /.well-known/oauth-authorization-server Public",
             "GET /jwk Public",
+            "GET /.well-known/openid-federation Public",
+            "POST /iam/api/oid-fed/client-registration Anyone",
             "GET //.well-known/openid-configuration Public",
             "GET //.well-known/oauth-authorization-server Public",
             "GET //jwk Public",

@@ -7,6 +7,7 @@ mod cached;
 mod client;
 mod device_code;
 mod discovery;
+mod federation;
 mod introspect;
 mod jwk;
 mod push;
@@ -61,6 +62,7 @@ mod unavailable_test;
 use axum::Router;
 pub use register::MAX_METADATA;
 use woad_http::{Route, Routes, Services, Shape, edge};
+use woad_identity::federation::{CONFIGURATION_PATH, REGISTRATION_PATH};
 
 /// Every route, with what it requires.
 #[must_use]
@@ -69,6 +71,8 @@ pub fn routes() -> Routes<Services> {
         .with(Route::get("/.well-known/openid-configuration", discovery::handle).with_cors())
         .with(Route::get("/.well-known/oauth-authorization-server", discovery::handle).with_cors())
         .with(Route::get("/jwk", jwk::handle).with_cors())
+        .with(Route::get(CONFIGURATION_PATH, federation::configuration).with_cors())
+        .with(Route::post(REGISTRATION_PATH, federation::register))
         // See `edge::DOUBLED`.
         .with(Route::get("//.well-known/openid-configuration", discovery::handle).with_cors())
         .with(Route::get("//.well-known/oauth-authorization-server", discovery::handle).with_cors())

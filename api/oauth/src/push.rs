@@ -9,6 +9,7 @@ use woad_http::services::NoRandomness;
 use woad_http::{ClientCall, Code, OAuthError, Services, Unavailable};
 use woad_identity::authorize::{self, AuthorizeError, PUSHED_SECONDS, PushedRequests, RequestFault, Sent};
 use woad_identity::client::{AuthMethod, FetchedKeys};
+use woad_sources::federation::meet;
 
 use crate::client::{NoClient, Proved, act};
 
@@ -88,9 +89,12 @@ async fn push(services: &Services, call: &ClientCall) -> Result<String, PushErro
 }
 
 /// Answers once the request is on a quorum's disks, so that the browser may come to any node.
-pub(crate) async fn handle(services: Services, call: ClientCall) -> Result<Response, OAuthError> {
+pub(crate) async fn handle(services: Services, mut call: ClientCall) -> Result<Response, OAuthError> {
     if call.credentials.method == AuthMethod::None {
         services.device_flow.admit(&call.context, "pushed requests")?;
+    }
+    if meet(&services, (&call.context, &call.realm), &call.credentials.client_id).await {
+        services.complete_proof(&call.context, &call.realm, &mut call.credentials).await;
     }
     let pushed = push(&services, &call).await;
     services.count_call(&call);

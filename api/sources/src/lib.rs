@@ -5,8 +5,10 @@
 
 mod endpoint;
 mod fault;
+pub mod federation;
 mod fresh;
 mod ldap;
+mod own_key;
 mod password;
 pub mod provider;
 mod remote;
@@ -17,6 +19,7 @@ mod write;
 
 pub use fault::Fault;
 pub use fresh::{NotFresh, freshen};
+pub use own_key::with_key;
 pub use password::prove;
 pub use remote::Remote;
 pub use write::Asker;

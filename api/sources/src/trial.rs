@@ -79,7 +79,7 @@ async fn drafted(
     at: (&RealmId, &ManagerId),
     change: &Change,
 ) -> Result<Result<(Arc<Remote>, u64), Failure>, Fault> {
-    let change = &saml::with_key(asker, at.0, change.clone()).await?;
+    let change = &crate::with_key(asker, at.0, change.clone()).await?;
     let look = |view: &View<'_>| Ok((draft(view, at, change, &asker.caller)?, view.now().0));
     Ok(match asker.view(Freshness::Linearizable, look).await? {
         (Ok(source), now_ms) => Ok((Remote::new(asker.services, &source)?, now_ms)),

@@ -15,6 +15,7 @@ use woad_identity::realm::Realm;
 use woad_identity::{ManagerId, RealmId, discovery};
 
 use super::metadata::{Metadata, accepts_issuer};
+use crate::federation::own;
 use crate::source::Source;
 
 /// Where INDIGO IAM takes the answers of all providers.
@@ -160,7 +161,7 @@ impl Departure {
 
     /// Where the browser is sent. `going` is the same as for [`new`](Self::new).
     #[must_use]
-    pub fn address(&self, realm: &Realm, source: &Source, metadata: &Metadata, going: &str) -> String {
+    pub fn address(&self, realm: &Realm, source: &Source, metadata: &Metadata, going: &str, now: u64) -> String {
         let mut state = self.derived("state");
         if self.going != going {
             state = format!("{state}.{going}");
@@ -181,8 +182,11 @@ impl Departure {
             query
                 .extend_pairs(self.proved_after.map(|_| [("prompt", "login"), ("max_age", "0")]).into_iter().flatten());
         }
-        let endpoint = &metadata.authorization_endpoint;
-        format!("{endpoint}{}{}", if endpoint.contains('?') { '&' } else { '?' }, query.finish())
+        let (endpoint, mut query) = (&metadata.authorization_endpoint, query.finish());
+        if own::is_federated(source) {
+            query = own::signed_request(source, &query, &self.derived("request"), now);
+        }
+        format!("{endpoint}{}{query}", if endpoint.contains('?') { '&' } else { '?' })
     }
 
     /// Checks that an answer is the one that this browser went for, before its code goes anywhere. Returns where the person was going.

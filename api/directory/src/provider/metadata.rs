@@ -23,6 +23,9 @@ pub struct Metadata {
     pub jwks_uri: String,
     pub introspection_endpoint: String,
     pub(super) authorization_response_iss_parameter_supported: bool,
+    /// When the trust chain ends on which they rest, in seconds since 1970.
+    #[serde(skip)]
+    pub ends: Option<u64>,
 }
 
 /// Whether tokens of this issuer are the manager's: it is its own, or that of one of its tenants.

@@ -36,5 +36,5 @@ pub fn address(
     now: u64,
 ) -> Option<String> {
     let InstituteSession { name: value, format, name_qualifier, sp_name_qualifier, index, .. } = there.clone();
-    us.log_out(institute, (&NameId { value, format, name_qualifier, sp_name_qualifier }, &index), id, now)
+    us.logouts(institute).ask((&NameId { value, format, name_qualifier, sp_name_qualifier }, &index), id, now)
 }

@@ -5,6 +5,7 @@ use woad_http::{ParametersCall, Services};
 use woad_identity::authorize::{self, AuthorizationRequest, ParsedRequest, RequestFault, Sent, SignedRequest};
 use woad_identity::client::FetchedKeys;
 use woad_identity::opaque::OpaqueToken;
+use woad_sources::federation::meet;
 
 use super::{CONTINUE, NoAnswer};
 
@@ -36,6 +37,7 @@ impl Came {
         Ok(match Sent::parse(&call.parameters) {
             Ok(Sent::Open(parsed)) => Self::Open(parsed),
             Ok(Sent::Signed(signed)) => {
+                meet(services, (&page.context, &page.realm), signed.object.client_id()).await;
                 let fetched = services.keys_for_request(&page.context, &page.realm, &signed.object).await;
                 Self::Signed(signed, fetched)
             }

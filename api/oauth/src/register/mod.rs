@@ -3,7 +3,7 @@
 //! those of INDIGO's client object.
 
 mod answer;
-mod error;
+pub(crate) mod error;
 
 #[cfg(test)]
 mod metadata_test;

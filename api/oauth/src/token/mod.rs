@@ -43,6 +43,7 @@ async fn grant(services: &Services, call: &ClientCall) -> Result<Response, Token
     let name = call.form.get("grant_type").ok_or(TokenError::GrantMissing)?;
     let grant = ServedGrant::by_name(name).ok_or(TokenError::GrantUnsupported)?;
     let request = TokenRequest::of(call)?;
+    woad_sources::federation::meet(services, (&call.context, &call.realm), &call.credentials.client_id).await;
     match grant {
         ServedGrant::AuthorizationCode => code::grant(services, call, &request).await,
         ServedGrant::RefreshToken => refresh::grant(services, call, &request).await,

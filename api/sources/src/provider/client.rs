@@ -9,6 +9,7 @@ use rustls_pki_types::PrivatePkcs8KeyDer;
 use rustls_pki_types::pem::PemObject as _;
 use serde_json::{Map, Value, json};
 use url::form_urlencoded::{Serializer, byte_serialize};
+use woad_directory::federation::own;
 use woad_directory::{InvalidSetting, Source, setting};
 use woad_identity::text::one_line;
 use zeroize::Zeroizing;
@@ -23,6 +24,9 @@ type Parameters = Vec<(&'static str, String)>;
 
 /// A JWT with these claims, signed by our private key: RS256 or ES256, whichever the key is for.
 fn signed(source: &Source, claims: &Value) -> Option<String> {
+    if own::is_federated(source) {
+        return own::client_key(source)?.sign("JWT", claims);
+    }
     let der = PrivatePkcs8KeyDer::from_pem_slice(source.secret(setting::PRIVATE_KEY).as_bytes()).ok()?;
     let input = |alg: &str| {
         let mut header = Map::from_iter([("alg".to_owned(), alg.into())]);
@@ -64,7 +68,7 @@ fn credentials(source: &Source, audience: &str, now: u64) -> Result<(String, Par
                 ),
             ]
         }
-        "private-key" => {
+        "private-key" | "federation" => {
             let jti = uuid::Uuid::new_v4().to_string();
             let assertion =
                 sign(json!({ "iss": id, "sub": id, "aud": audience, "jti": jti, "iat": now, "exp": now + LIFE }))?;

@@ -1,20 +1,34 @@
 //! A provider's addresses and keys. They are fetched when somebody needs them, never when a node starts.
 
 use std::sync::Arc;
-use std::time::{Duration, Instant};
+use std::time::{Duration, Instant, UNIX_EPOCH};
 
 use http::StatusCode;
 use parking_lot::Mutex;
+use serde_json::Value;
+use woad_directory::federation::{PROVIDER, own};
 use woad_directory::provider::{Metadata, discovery_url};
+use woad_directory::setting;
 use woad_identity::client::KeySet;
+use woad_identity::federation::Anchor;
+use woad_outgoing::Purpose;
 
 use crate::fault::Fault;
+use crate::federation::{Resolver, Wanted};
 use crate::remote::{Https, Remote};
 
 /// How long addresses and keys are kept.
 const KEPT: Duration = Duration::from_secs(300);
 /// How long a provider that gave no answer is left alone.
 const REST: Duration = Duration::from_secs(10);
+
+fn now() -> u64 {
+    UNIX_EPOCH.elapsed().unwrap_or_default().as_secs()
+}
+
+fn has_ended(metadata: &Metadata) -> bool {
+    metadata.ends.is_some_and(|ends| ends <= now())
+}
 
 #[derive(Clone, Default)]
 struct Known {
@@ -26,7 +40,9 @@ struct Known {
 
 impl Known {
     fn is_due(&self) -> bool {
-        self.asked.is_none_or(|(at, answered)| at.elapsed() >= if answered { KEPT } else { REST })
+        let is_over = self.metadata.as_deref().is_some_and(has_ended);
+        self.asked
+            .is_none_or(|(at, answered)| if answered { is_over || at.elapsed() >= KEPT } else { at.elapsed() >= REST })
     }
 }
 
@@ -49,13 +65,30 @@ impl Remote {
         }
     }
 
+    /// Its addresses, as its trust chain leaves them.
+    async fn resolve(&self) -> Result<Metadata, Fault> {
+        let (source, now) = (self.source(), now());
+        let anchors = Anchor::parse_all(source.text(setting::TRUST_ANCHORS)).unwrap_or_default();
+        let wanted = Wanted { anchors: &anchors, kind: PROVIDER, marks: source.text(setting::TRUST_MARKS) };
+        let resolver =
+            Resolver::new(self.outgoing()?, Purpose::IdentityManagers, source.text(setting::CERTIFICATE), now);
+        let found = resolver.resolve(source.text(setting::ISSUER), None, wanted).await.map_err(Fault::Answer)?;
+        let mut metadata =
+            Metadata::parse(source, Value::from(found.metadata).to_string().as_bytes()).map_err(Fault::Answer)?;
+        metadata.ends = Some(found.ends);
+        Ok(metadata)
+    }
+
     /// Its addresses, as it tells them now.
     pub(crate) async fn discover(&self) -> Result<Metadata, Fault> {
+        if own::is_federated(self.source()) {
+            return self.resolve().await;
+        }
         let Some(url) = discovery_url(self.source()) else { return Ok(Metadata::of_settings(self.source())) };
         Metadata::parse(self.source(), &self.document(&url).await?).map_err(Fault::Answer)
     }
 
-    /// Its addresses. The last ones count while it tells none.
+    /// Its addresses. The last ones count while it tells none, but not past their trust chain.
     ///
     /// # Errors
     /// When it has never told any.
@@ -71,7 +104,7 @@ impl Remote {
                 *self.discovered.known.lock() = Known { metadata, asked };
             }
         }
-        known().metadata.ok_or(Fault::Resting)
+        known().metadata.filter(|metadata| !has_ended(metadata)).ok_or(Fault::Resting)
     }
 
     /// Whether it failed when it was last asked. Nobody waits for this: if that was long ago, it is asked again meanwhile.

@@ -2,11 +2,10 @@
 
 use std::sync::{Arc, OnceLock};
 
-use raft_store_core::{Freshness, Read as _, View};
+use raft_store_core::{Freshness, View};
 use tokio::sync::Mutex;
 use woad_directory::saml::{self, KeyPairs, Search, ServiceProvider, institutes};
-use woad_directory::{Change, setting};
-use woad_identity::RealmId;
+use woad_directory::setting;
 use woad_identity::realm::Realm;
 
 use crate::fault::Fault;
@@ -56,29 +55,4 @@ impl Remote {
         let now = asker.view(Freshness::Local, look).await?;
         Ok(Arc::clone(&kept.insert(now).1))
     }
-}
-
-/// The change with a new key in it, if it [lacks one](Change::lacks_key). Only for callers who may administer the realm, since it
-/// computes for a second.
-///
-/// # Errors
-/// When the caller may not, or the store gives no answer.
-pub async fn with_key(
-    asker: &Asker<'_>,
-    realm: &RealmId,
-    mut change: Change,
-) -> Result<Change, raft_store_core::StoreError> {
-    if !change.lacks_key() {
-        return Ok(change);
-    }
-    let look = |view: &View<'_>| {
-        woad_identity::access::may(view, realm, &asker.caller, woad_identity::access::Right::Administer)?;
-        Ok(view.now().0 / 1000)
-    };
-    let (now, name) =
-        (asker.services.store.view(&asker.request, Freshness::Linearizable, look).await?.answer, realm.to_string());
-    // Without a key the settings are refused, and say so.
-    let made = tokio::task::spawn_blocking(move || KeyPairs::generate(&name, now).ok()).await.ok().flatten();
-    change.values.insert(setting::SAML_KEY.name.to_owned(), made);
-    Ok(change)
 }

@@ -6,7 +6,6 @@ mod kept;
 mod load;
 
 pub use arrive::arrive;
-pub use kept::with_key;
 pub use load::load;
 
 pub(crate) use download::test;
