@@ -24,6 +24,8 @@ mod profile_page;
 mod register;
 mod requests;
 mod rules;
+mod saml_application;
+mod saml_page;
 mod somebody_else;
 
 #[cfg(test)]
@@ -78,9 +80,11 @@ use woad_http::{Answers, Route, Routes, Services, Shape, edge};
 
 use crate::login::provider::saml;
 
-/// Those by which people sign in elsewhere.
+/// Those by which people sign in elsewhere, and those for SAML applications.
 fn of_providers() -> Routes<Services> {
-    Routes::new(Shape::OAuth)
+    saml_application::routes()
+        .into_iter()
+        .fold(Routes::new(Shape::OAuth), Routes::with)
         .with(Route::get("/login/with/{id}", login::provider::depart))
         .with(Route::get("/login/with/{id}/back", login::provider::back))
         .with(Route::post("/login/with/{id}/back", login::provider::posted))

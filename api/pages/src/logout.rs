@@ -20,6 +20,7 @@ use crate::error::PageError;
 use crate::html::around;
 use crate::login::provider::saml;
 use crate::pending::Onwards;
+use crate::saml_application::by_way_of_applications;
 use crate::shell::Shell;
 use crate::visit::Visit;
 use crate::{language, page};
@@ -141,10 +142,11 @@ async fn by_get(visit: &Visit) -> Result<Response, PageError> {
     Ok(page::see_other(&format!("/logout?{query}")))
 }
 
-/// Ends the session, unless it has ended meanwhile, and leads to `next`: by way of its institute, if it began at one.
+/// Ends the session, unless it has ended meanwhile, and leads to `next`: by way of its institute, if it began at one, and of its SAML applications.
 async fn end(visit: &Visit, session: &LiveSession, next: &str) -> Result<Response, PageError> {
     let caller = visit.call.caller(Some(session));
     let realm = &visit.call.realm.key;
+    let next = &visit.view(Freshness::Local, |view| by_way_of_applications(view, session, next)).await?;
     let _already_over = visit.transact(|tx| session::sign_out(tx, realm, session.hash(), &caller)).await?;
     Ok(cleared(saml::farewell(visit, session, next).await?.unwrap_or_else(|| page::see_other(next))))
 }

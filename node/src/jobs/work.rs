@@ -31,7 +31,7 @@ pub(super) struct Work {
 }
 
 impl Work {
-    pub(super) const fn new(
+    pub(super) fn new(
         services: Services,
         node: u64,
         metrics: JobMetrics,

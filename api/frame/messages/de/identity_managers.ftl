@@ -188,3 +188,5 @@ idm-count-institutes = Einrichtungen
 idm-count-added = Neu
 idm-count-removed = Entfernt
 idm-feed-until = Gültig bis { $time }
+idm-set-trust-anchors = Vertrauensanker, jeder mit seinen Schlüsseln
+idm-set-trust-marks = Vertrauenszeichen, die er braucht

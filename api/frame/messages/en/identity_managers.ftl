@@ -188,3 +188,5 @@ idm-count-institutes = Institutes
 idm-count-added = New
 idm-count-removed = Removed
 idm-feed-until = Valid until { $time }
+idm-set-trust-anchors = Trust anchors, each with its keys
+idm-set-trust-marks = Trust marks that it needs

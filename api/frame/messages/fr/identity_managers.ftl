@@ -188,3 +188,5 @@ idm-count-institutes = Établissements
 idm-count-added = Nouveaux
 idm-count-removed = Retirés
 idm-feed-until = Fin de validité : { $time }
+idm-set-trust-anchors = Ancres de confiance, chacune avec ses clés
+idm-set-trust-marks = Marques de confiance requises

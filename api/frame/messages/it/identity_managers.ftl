@@ -188,3 +188,5 @@ idm-count-institutes = Istituti
 idm-count-added = Nuovi
 idm-count-removed = Rimossi
 idm-feed-until = Validi fino a { $time }
+idm-set-trust-anchors = Ancore di fiducia, ciascuna con le sue chiavi
+idm-set-trust-marks = Marchi di fiducia richiesti

@@ -8,8 +8,8 @@ use bytes::Bytes;
 use raft_store_core::limits::DEFAULT_DEADLINE;
 use raft_store_core::{Freshness, StoreError};
 use tokio::time::{sleep, timeout};
-use woad_identity::backchannel;
 use woad_identity::outbox::{self, Content, Kind, Logout, Mail, MessageKey, Outcome, Shown, State, Webhook};
+use woad_identity::{backchannel, saml};
 use woad_outgoing::{FetchError, Letter, MailFault, Purpose, signature};
 
 use super::post::Post;
@@ -96,13 +96,18 @@ impl Attempt<'_> {
         let (services, request) = (&self.work.services, self.work.request());
         let Ok(random) = services.random() else { return Came::Nowhere };
         let signed = services.store.view(&request, Freshness::Local, |view| {
-            backchannel::token(view, &self.at.0, &services.keys, logout, random)
+            if logout.name_id.is_some() {
+                let envelope = saml::logout::by_soap(view, &self.at.0, logout, random)?;
+                return Ok(envelope.map(|envelope| ("text/xml", envelope)));
+            }
+            // A JWT has no character that a form would encode.
+            let token = backchannel::token(view, &self.at.0, &services.keys, logout, random)?;
+            Ok(token.map(|token| ("application/x-www-form-urlencoded", format!("logout_token={token}"))))
         });
         match signed.await.map(|done| done.answer) {
-            Ok(Some(token)) => {
-                let form = (CONTENT_TYPE, HeaderValue::from_static("application/x-www-form-urlencoded"));
-                // A JWT has no character that a form would encode.
-                self.post(&logout.url, HeaderMap::from_iter([form]), format!("logout_token={token}")).await
+            Ok(Some((kind, body))) => {
+                self.post(&logout.url, HeaderMap::from_iter([(CONTENT_TYPE, HeaderValue::from_static(kind))]), body)
+                    .await
             }
             Ok(None) => {
                 let why = "the client is gone, has another address now, or has no key that signs its tokens";

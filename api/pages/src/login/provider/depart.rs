@@ -89,7 +89,7 @@ pub(crate) async fn depart(services: Services, call: PageCall) -> Result<Respons
     let departure = Departure::new(remote.source(), &visit.random()?, visit.call.query.has(LINK), proves_anew, going);
     let there = if remote.source().kind.is_oauth() {
         let Ok(metadata) = remote.metadata().await else { return Ok(Failure::Down.page(remote.source(), going)) };
-        departure.address(&realm.row, remote.source(), &metadata, going)
+        departure.address(&realm.row, remote.source(), &metadata, going, now)
     } else {
         saml::depart(&visit, &remote, &departure, going).await?
     };

@@ -3,37 +3,27 @@
 use std::time::Duration;
 
 use axum::response::Response;
-use http::header::{REFRESH, SET_COOKIE};
-use http::{HeaderValue, StatusCode};
 use raft_store_core::{Freshness, Read as _, View};
 use woad_directory::saml::{self, LOGOUT_PATH, Listed, Received, institutes};
 use woad_directory::{Source, setting};
 use woad_http::page::{PageCall, UploadCall};
 use woad_http::{Services, cookie};
 use woad_identity::continuation::{self, Kind};
-use woad_identity::opaque::OpaqueToken;
 use woad_identity::session::LiveSession;
 use woad_sources::Remote;
 
 use super::{Refused, refuse};
 use crate::error::PageError;
-use crate::html::around;
 use crate::login::provider::back::without_departure;
-use crate::message::{self, Message};
 use crate::page;
+use crate::saml_page::{SIGNED_OUT, fresh_id, leave};
 use crate::visit::Visit;
 
 const REQUEST: &str = "SAMLRequest";
-const SIGNED_OUT: &str = "/login?done=logout";
 /// How long somebody may take at the institute.
 const LONGEST_STAY: Duration = Duration::from_secs(30 * 60);
 
-fn fresh_id(visit: &Visit) -> Result<String, PageError> {
-    Ok(format!("_{}", OpaqueToken::from_random(&visit.random()?).reveal()))
-}
-
-/// The page that leads to the institute of a session that has ended, and from there to `next`; `None`: there is none to tell. It is
-/// no redirect, since browsers let our forms lead nowhere else.
+/// The page that leads to the institute of a session that has ended, and from there to `next`; `None`: there is none to tell.
 pub(crate) async fn farewell(visit: &Visit, session: &LiveSession, next: &str) -> Result<Option<Response>, PageError> {
     let Some(there) = session.record().institute.as_deref() else { return Ok(None) };
     let (realm, id) = (&visit.call.realm, fresh_id(visit)?);
@@ -48,19 +38,10 @@ pub(crate) async fn farewell(visit: &Visit, session: &LiveSession, next: &str) -
     let address =
         remote.service_provider(&realm.row).and_then(|us| saml::logout::address(&us, &institute, there, &id, now));
     let Some(address) = address else { return Ok(None) };
-    let (lang, listed, refresh) =
-        (visit.lang, Listed::of(&institute), HeaderValue::from_str(&format!("0; url={address}")));
+    let listed = Listed::of(&institute);
     let name =
-        if remote.source().is_on(setting::FEDERATION) { listed.name(lang.tag()) } else { remote.source().name() };
-    let message = Message {
-        title: lang.text("saml-leaving-title"),
-        words: vec![around(lang, "saml-leaving", "provider", name)],
-        onwards: Some((address, lang.text("saml-leaving-onwards"))),
-    };
-    let mut response = message::show(visit, StatusCode::OK, message).await?;
-    response.headers_mut().extend(refresh.map(|refresh| (REFRESH, refresh)));
-    response.headers_mut().extend(cookie::DEPARTURE.set(&kept, None).map(|cookie| (SET_COOKIE, cookie)));
-    Ok(Some(response))
+        if remote.source().is_on(setting::FEDERATION) { listed.name(visit.lang.tag()) } else { remote.source().name() };
+    leave(visit, (name, address), &kept).await.map(Some)
 }
 
 /// Carries out an institute's request, under the first manager to which it is addressed. Returns where the browser goes.
@@ -76,7 +57,7 @@ async fn carry_out(visit: &Visit, received: &Received) -> Result<Result<String, 
     let ((all, now), mut why) = (visit.view(Freshness::Linearizable, look).await?, Refused::Issuer);
     for (remote, institute) in &all {
         let Some(us) = remote.service_provider(&realm.row) else { continue };
-        let request = match us.logout_request(received, institute, now) {
+        let request = match us.logouts(institute).verify(received, now) {
             Ok(request) => request,
             Err(fault) => {
                 why = fault.into();
@@ -87,7 +68,7 @@ async fn carry_out(visit: &Visit, received: &Received) -> Result<Result<String, 
         if !visit.transact(|tx| saml::logout::end(tx, (remote.source(), institute), &request, &caller)).await? {
             return Ok(Err(Refused::Replayed));
         }
-        let address = us.logged_out(institute, (&request, &received.relay_state), &fresh_id(visit)?, now);
+        let address = us.logouts(institute).done((&request.id, &received.relay_state), &fresh_id(visit)?, now);
         return Ok(Ok(address.unwrap_or_else(|| SIGNED_OUT.to_owned())));
     }
     Ok(Err(why))

@@ -16,7 +16,6 @@ pub(crate) use metadata::metadata;
 use std::sync::Arc;
 
 use axum::response::Response;
-use http::StatusCode;
 use raft_store_core::{Abort, Read};
 use woad_directory::{Kind, saml};
 use woad_http::REFUSED_SIGN_IN;
@@ -26,9 +25,8 @@ use woad_identity::refusal::RefusalKind;
 use woad_sources::Remote;
 
 use crate::error::PageError;
-use crate::html::plain;
 use crate::login::note;
-use crate::message::{self, Message};
+use crate::saml_page;
 use crate::visit::Visit;
 
 /// The SAML manager that the path names or, at an address of INDIGO IAM's, the oldest.
@@ -55,7 +53,7 @@ enum Refused {
     Browser,
 }
 
-/// The page that says so. The reason is on it in English, since it is the institute's administrators who have to act on it.
+/// Logs it, and shows the page that says so.
 async fn refuse(visit: &Visit, why: &Refused, is_sign_in: bool) -> Result<Response, PageError> {
     if is_sign_in {
         tracing::info!("@type" = REFUSED_SIGN_IN, category = "AUTHENTICATION", reason = %why, "an institute's answer is refused");
@@ -65,14 +63,11 @@ async fn refuse(visit: &Visit, why: &Refused, is_sign_in: bool) -> Result<Respon
         tracing::info!(reason = %why, "an institute's request to log out is refused");
     }
     let is_malformed = matches!(why, Refused::Message(fault) if fault.is_malformed());
-    let lang = visit.lang;
-    let message = Message {
-        title: lang.text("saml-refused-title"),
-        words: vec![
-            plain(&lang.text(if is_sign_in { "saml-refused" } else { "saml-logout-refused" })),
-            askama::filters::Safe(format!("<code lang=\"en\">{}</code>", crate::html::escaped(&why.to_string()))),
-        ],
-        onwards: Some(("/login".to_owned(), lang.text("login-title"))),
-    };
-    message::show(visit, if is_malformed { StatusCode::BAD_REQUEST } else { StatusCode::FORBIDDEN }, message).await
+    saml_page::refused(
+        visit,
+        if is_sign_in { "saml-refused" } else { "saml-logout-refused" },
+        &why.to_string(),
+        is_malformed,
+    )
+    .await
 }
