@@ -109,7 +109,7 @@ pub(crate) enum Command {
     Realm(realm::Command),
     /// Clients of a realm.
     #[command(subcommand)]
-    Client(client::Command),
+    Client(Box<client::Command>),
     /// People of a realm.
     #[command(subcommand)]
     User(user::Command),

@@ -135,7 +135,7 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
         Command::Upgrade(command) => upgrade::run(&operator, command).await,
         Command::Settings(command) => settings::run(&operator, command).await,
         Command::Realm(command) => realm::run(&operator, command).await,
-        Command::Client(command) => client::run(&operator, command).await,
+        Command::Client(command) => client::run(&operator, *command).await,
         Command::User(command) => user::run(&operator, command).await,
         Command::Group(command) => group::run(&operator, command).await,
         Command::Member(command) => member::run_member(&operator, command).await,

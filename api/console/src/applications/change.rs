@@ -23,7 +23,7 @@ use woad_identity::token::Profile;
 use woad_identity::{ClientId, realm};
 
 use super::setting::{Fields, Of, Setting};
-use super::settings::Part;
+use super::settings::{Part, of_saml};
 use super::{gone, href, look, named};
 use crate::client_form::FORM;
 
@@ -74,7 +74,8 @@ impl Known {
         let Ok(Value::Object(fields)) = serde_json::to_value(object(id, &client.row)?) else { return Ok(None) };
         let profile = Profile::choose(&client.row.scopes()?, visitor.visit.call.realm.row.default_profile()?);
         let vouches = read.level() >= Level::PEOPLE && visitor.has(read, Right::Administer)?;
-        let (mut first, mut more) = part.settings(profile, vouches);
+        let (mut first, mut more) =
+            if client.row.saml.is_some() { of_saml(profile, vouches) } else { part.settings(profile, vouches) };
         first.retain(|setting| (setting.counts)(&client.row));
         more.retain(|setting| (setting.counts)(&client.row));
         Ok(Some(Self { client, fields, profile, first, more }))
@@ -157,7 +158,7 @@ fn template(
     };
     let is_learnt = |setting: &&Setting| matches!(setting.of, Of::Scope(_));
     let shell = Shell { failed: !refused.faults.is_empty(), ..visitor.shell(view, Place::Applications)? };
-    let others = Part::OTHERS.into_iter().filter(|_| part == Part::Itself);
+    let others = Part::OTHERS.into_iter().filter(|_| part == Part::Itself && known.client.row.saml.is_none());
     let other = |(_, name, words): (Part, &str, &str)| (href(id, &format!("/change?{PART}={name}")), lang.text(words));
     Ok(Some(ChangeTemplate {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),

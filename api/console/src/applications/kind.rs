@@ -15,6 +15,8 @@ pub(super) enum Kind {
     Program,
     /// Works without people.
     Service,
+    /// A website that speaks SAML.
+    Saml,
 }
 
 /// Ways to tokens about people.
@@ -23,7 +25,9 @@ const FOR_PEOPLE: [GrantType; 4] =
 
 impl Kind {
     pub(super) fn of(client: &Client) -> Result<Self, Abort> {
-        Ok(if !FOR_PEOPLE.iter().any(|grant| client.may_use(*grant)) {
+        Ok(if client.saml.is_some() {
+            Self::Saml
+        } else if !FOR_PEOPLE.iter().any(|grant| client.may_use(*grant)) {
             Self::Service
         } else if client.may_use(GrantType::DeviceCode)
             && client.redirect_uris.iter().all(|uri| !uri.starts_with("https://"))
@@ -46,6 +50,7 @@ impl Kind {
             Self::Page => "applications-page",
             Self::Program => "applications-program",
             Self::Service => "applications-service",
+            Self::Saml => "applications-saml",
         })
     }
 
@@ -56,6 +61,7 @@ impl Kind {
             Self::Page => "applications-next-page",
             Self::Program => "applications-next-program",
             Self::Service => "applications-next-service",
+            Self::Saml => "applications-saml-made",
         };
         lang.with(key, "discovery", discovery)
     }

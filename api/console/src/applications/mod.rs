@@ -8,6 +8,7 @@ mod kind;
 mod learns;
 mod list;
 mod new;
+mod new_saml;
 mod owners;
 mod secret;
 mod setting;
@@ -41,6 +42,8 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::get("/applications", list::show),
         Route::get("/applications/new", new::show),
         Route::post("/applications/new", new::submit),
+        Route::get("/applications/new/saml", new_saml::show),
+        Route::post("/applications/new/saml", new_saml::submit),
         Route::get("/applications/{id}", show::show),
         Route::get("/applications/{id}/change", change::show),
         Route::post("/applications/{id}/change", change::submit),

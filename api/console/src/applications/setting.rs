@@ -33,6 +33,8 @@ pub(super) enum Shape {
     /// A line, with the keyboard for it.
     Line(&'static str),
     Lines,
+    /// One text of many lines.
+    Document,
     Addresses,
     Tick,
     Span,
@@ -58,7 +60,7 @@ const MOST: usize = 8 * 1024;
 const OFFLINE: &str = "offline_access";
 
 use Of::{Field, OtherScopes, Scope};
-use Shape::{Addresses, Line, Lines, Number, One, Span, Tick};
+use Shape::{Addresses, Document, Line, Lines, Number, One, Span, Tick};
 
 /// Whether a scope has a box of its own.
 fn has_box(scope: &str, profile: Profile) -> bool {
@@ -88,7 +90,7 @@ impl Setting {
     /// Its name in the form.
     pub(super) fn id(&self) -> String {
         match (self.of, self.shape) {
-            (Field(name), Lines | Addresses) => format!("lines-{name}"),
+            (Field(name), Lines | Document | Addresses) => format!("lines-{name}"),
             (Field(name), _) => name.to_owned(),
             (Scope(scope), _) => format!("scope-{scope}"),
             (OtherScopes, _) => "lines-scope".to_owned(),
@@ -165,11 +167,10 @@ impl Setting {
                 let value = match self.shape {
                     Tick => json!(is),
                     Addresses => json!(addresses(typed)),
-                    // Keys have lines, but are one text.
-                    Lines if name != "jwk" => json!(lines(typed)),
+                    Lines => json!(lines(typed)),
                     Span => json!(seconds(typed)?),
                     Number => json!(if is { typed.parse::<u32>().ok()? } else { 0 }),
-                    Lines | Line(_) | One(_) => json!(typed),
+                    Document | Line(_) | One(_) => json!(typed),
                 };
                 to.insert(name.to_owned(), value);
             }
@@ -183,6 +184,7 @@ impl Setting {
         let (typed, max) = match self.shape {
             Line(mode) => (Typed::Line(mode), 2048),
             Lines | Addresses => (Typed::Lines, MOST),
+            Document => (Typed::Lines, 6 * MOST),
             Tick => (Typed::Tick, 8),
             Span => (Typed::Line("text"), 32),
             Number => (Typed::Line("text"), 10),

@@ -8,7 +8,7 @@ use woad_identity::token::Profile;
 use super::learns::learns;
 use super::setting::Of::{self, Field, OtherScopes, Scope};
 use super::setting::Setting;
-use super::setting::Shape::{Addresses, Line, Lines, Number, One, Span, Tick};
+use super::setting::Shape::{Addresses, Document, Line, Lines, Number, One, Span, Tick};
 
 /// The settings of one page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -130,6 +130,30 @@ pub(super) fn folded(vouches: bool) -> Vec<Setting> {
     all
 }
 
+const NAME_IDS: &[(&str, &str)] = &[
+    ("", "applications-saml-asked"),
+    ("persistent", "applications-saml-persistent"),
+    ("transient", "applications-saml-transient"),
+    ("email", "applications-saml-email"),
+    ("username", "applications-saml-username"),
+];
+
+/// All settings of an application that speaks SAML, and those that are folded.
+pub(super) fn of_saml(profile: Profile, vouches: bool) -> (Vec<Setting>, Vec<Setting>) {
+    let first = settings! {
+        Field("client_name"), Line("text"), "client-form-name", "client-form-name-hint", always;
+        Field("saml_metadata"), Document, "applications-saml-metadata", "applications-saml-metadata-hint", always;
+    };
+    let own = settings! {
+        Field("saml_name_id"), One(NAME_IDS), "applications-saml-name", "applications-saml-name-hint", always;
+        Field("saml_attributes"), Lines, "applications-saml-attributes", "applications-saml-attributes-hint", always;
+        Field("saml_encrypt"), Tick, "applications-saml-encrypt", "applications-saml-encrypt-hint", always;
+    };
+    let of_openid = [Scope("offline_access"), Field("post_logout_redirect_uris"), Field("backchannel_logout_uri")];
+    let common = folded(vouches).into_iter().filter(|setting| !of_openid.contains(&setting.of));
+    (first.into_iter().chain(knowledge(profile)).collect(), own.into_iter().chain(common).collect())
+}
+
 /// What it may do beside learning who people are.
 pub(super) fn other_scopes() -> Setting {
     Setting {
@@ -192,7 +216,7 @@ const METHODS: &[(&str, &str)] = &[
 fn proof() -> Vec<Setting> {
     settings! {
         Field("token_endpoint_auth_method"), One(METHODS), "applications-method", "applications-method-hint", always;
-        Field("jwk"), Lines, "applications-keys", "applications-keys-hint", always;
+        Field("jwk"), Document, "applications-keys", "applications-keys-hint", always;
         Field("jwks_uri"), Line("url"), "applications-keys-at", "applications-keys-at-hint", always;
         Field("require_pushed_authorization_requests"), Tick, "applications-pushes", "applications-pushes-hint", signs_in;
         Field("require_signed_request_object"), Tick, "applications-signs", "applications-signs-hint", signs_in;

@@ -19,6 +19,8 @@ use woad_identity::access::{Right, Seen, manages_client};
 use woad_identity::client::registration::MAX_OWNERS;
 use woad_identity::client::{Clients, GrantType};
 use woad_identity::consent::Users;
+use woad_identity::discovery::endpoint;
+use woad_identity::saml::METADATA_PATH;
 use woad_identity::user::Users as People;
 use woad_identity::{ClientId, UserId, access};
 
@@ -49,6 +51,8 @@ struct PageTemplate {
     words: ClientWords,
     id: String,
     issuer: String,
+    /// If it speaks SAML: its entity id, and the address of our metadata.
+    saml: Option<(String, String)>,
     addresses: Vec<String>,
     /// When its secret was made.
     secret: Option<Moment>,
@@ -100,7 +104,8 @@ fn template(visitor: &Visitor, view: &View<'_>, id: &ClientId) -> Result<Option<
     let (row, method) = (&client.row, client.row.auth_method()?);
     let registration = seen.registration(id)?;
     let own = OwnWords::of(view, &realm.key)?;
-    let tries = row.active && row.may_use(GrantType::AuthorizationCode);
+    let uses_secret = method.needs_secret() && row.saml.is_none();
+    let tries = row.active && row.saml.is_none() && row.may_use(GrantType::AuthorizationCode);
     Ok(Some(PageTemplate {
         csrf: shell.menu.as_ref().map(|menu| menu.csrf.clone()).unwrap_or_default(),
         shell,
@@ -120,10 +125,12 @@ fn template(visitor: &Visitor, view: &View<'_>, id: &ClientId) -> Result<Option<
         words: words(lang, &own, visitor, &client)?,
         id: id.to_string(),
         issuer: realm.row.issuer.clone(),
+        saml: (row.saml.as_ref())
+            .map(|saml| (saml.application.entity_id.clone(), endpoint(&realm.row.issuer, METADATA_PATH))),
         addresses: row.redirect_uris.clone(),
         secret: row.secrets.iter().map(|secret| secret.created_ms).max().map(|ms| moment::day(lang, ms)),
-        lacks_secret: method.needs_secret() && row.secrets.is_empty(),
-        uses_secret: method.needs_secret(),
+        lacks_secret: uses_secret && row.secrets.is_empty(),
+        uses_secret,
         takes_owners: owners.len() < MAX_OWNERS,
         owners,
         manages,

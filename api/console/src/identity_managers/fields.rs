@@ -36,6 +36,8 @@ const WORDS: &[&str] = &[
     "idm-set-private-key",
     "idm-set-key-id",
     "idm-set-team-id",
+    "idm-set-trust-anchors",
+    "idm-set-trust-marks",
     "idm-set-scopes",
     "idm-set-algorithms",
     "idm-set-callback",

@@ -19,8 +19,8 @@ use woad_http::{Form, Services};
 use woad_identity::access::Right;
 use woad_identity::text::trimmed;
 use woad_identity::{ManagerId, discovery};
-use woad_sources::saml;
 use woad_sources::trial::{self, Failure};
+use woad_sources::with_key;
 
 use super::fields::{self, Stored};
 use super::{LIST, asker, href, kind, named};
@@ -221,7 +221,7 @@ pub(super) async fn create(services: Services, call: UploadCall) -> Result<Respo
     };
     let change = Change { preset: Some(preset.to_owned()), values: sheet.stored.changes(form), if_revision: None };
     let change =
-        saml::with_key(&asker(&visitor), visitor.realm(), change).await.map_err(|error| visitor.visit.store(error))?;
+        with_key(&asker(&visitor), visitor.realm(), change).await.map_err(|error| visitor.visit.store(error))?;
     sheet.save(&visitor, &id, &change).await
 }
 

@@ -41,6 +41,20 @@ pub(super) struct FieldArgs {
     #[arg(long, value_name = "FILE", value_parser = OsStringValueParser::new().map(PathBuf::from))]
     #[serde(skip)]
     jwks: Option<PathBuf>,
+    /// File with its SAML metadata; - for standard input. It then speaks SAML and nothing else, and has the addresses of that file.
+    #[arg(long, value_name = "FILE")]
+    #[serde(skip)]
+    saml_metadata: Option<PathBuf>,
+    /// By what it knows people: persistent, transient, email or username; an empty text: by what it asks for.
+    #[arg(long, value_name = "KIND")]
+    saml_name_id: Option<String>,
+    /// An attribute that it gets instead of the usual ones, such as `memberOf=groups`; may repeat.
+    #[arg(long = "saml-attribute", value_name = "ATTRIBUTE=CLAIM")]
+    #[serde(serialize_with = "repeated")]
+    saml_attributes: Vec<String>,
+    /// Whether its assertions are encrypted.
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
+    saml_encrypt: Option<bool>,
     /// Where it publishes its keys instead.
     #[arg(long, value_name = "URL", conflicts_with = "jwks")]
     jwks_uri: Option<String>,
@@ -85,6 +99,9 @@ impl FieldArgs {
     pub(super) fn read(&self) -> Result<Map<String, Value>, Failure> {
         let mut fields = input::fields(self.file.as_deref(), self)?;
         fields.extend(self.declared.given.clone());
+        if let Some(path) = &self.saml_metadata {
+            fields.insert("saml_metadata".to_owned(), input::text(path)?.as_str().into());
+        }
         if let Some(path) = &self.jwks {
             fields.insert("jwk".to_owned(), public_keys(path)?.into());
         }

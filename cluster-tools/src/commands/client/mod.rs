@@ -152,7 +152,15 @@ const FIRST: [(&str, &str); 18] = [
     ("contacts", "contacts"),
 ];
 /// What is shown after them.
-const LAST: [(&str, &str); 7] = [
+const LAST: [(&str, &str); 15] = [
+    ("SAML entity id", "saml_entity_id"),
+    ("SAML name id", "saml_name_id"),
+    ("SAML attributes", "saml_attributes"),
+    ("SAML encrypted", "saml_encrypt"),
+    ("SAML logout at", "saml_logout_uri"),
+    ("SAML certificates", "saml_certificates"),
+    ("trust anchor", "trust_anchor"),
+    ("trust chain ends", "trust_chain_ends_ms"),
     ("registered itself", "dynamically_registered"),
     ("registered by", "registered_by"),
     ("owners", "owners"),

@@ -188,6 +188,20 @@ fn providers_become_identity_managers_at_indigos_address() {
 }
 
 #[test]
+fn saml_becomes_one_identity_manager_with_indigos_entity_id_and_key() {
+    let env = format!(
+        "{MINIMAL}IAM_SAML_ENTITY_ID=urn:iam:vo\nIAM_SAML_KEYSTORE=file:///keys/saml.jks\nIAM_SAML_KEYSTORE_PASSWORD=s3cret\n\
+         IAM_SAML_IDP_METADATA=http://mds.example.org/all.xml\nIAM_SAML_METADATA_REQUIRE_SIRTFI=true\n"
+    );
+    let (_, script) = made(&[("iam.env", &env)]).unwrap();
+    let expected = " saml --untested --saml-key-file saml-key.pem --preset edugain --metadata-certificates-file metadata-signers.pem \
+                    --metadata-urls https://mds.example.org/all.xml --entity-id urn:iam:vo \
+                    --id-from 'eduPersonUniqueId eduPersonTargetedId eduPersonPrincipalName' --name-id transient --categories sirtfi --vouches-for 0";
+    assert!(commands(&script).iter().any(|line| line.ends_with(expected)), "{script}");
+    assert!(script.contains("/keys/saml.jks") && !script.contains("s3cret"), "{script}");
+}
+
+#[test]
 fn docker_compose_hands_variables_on() {
     let compose = "services:\n  iam:\n    env_file: more.env\n    environment:\n      IAM_HOST: ${IAM_HOST}\n      \
                    IAM_ISSUER: https://${IAM_HOST}\n";
