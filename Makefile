@@ -112,6 +112,7 @@ bench: bench-quick ## the same, then 10⁶ people, 10⁶ families, 10⁷ tokens,
 	@$(SH) 'WOAD_BENCH_JSON=docs/performance-backup.json WOAD_PEERS="$$(scripts/peers.sh)" \
 		exec "$$CARGO_TARGET_DIR/release/woad-benches" backup $(PEOPLE)'
 	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" directory'
+	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" institutes'
 	@python3 scripts/performance.py tables
 
 .PHONY: bench-lists
@@ -125,6 +126,10 @@ bench-import: bench-build ## woadctl import file beside the same people made by 
 .PHONY: bench-directory
 bench-directory: bench-build ## 50,000 people from slapd beside as many made by SCIM; PEOPLE=10000: as many
 	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" directory $(PEOPLE)'
+
+.PHONY: bench-institutes
+bench-institutes: bench-build ## searches in the page for choosing an institute: among 10,000 beside the same among 100
+	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" institutes'
 
 .PHONY: bench-backup
 bench-backup: bench-build ## backup and restore of 10⁶ people beside tar, zstd and age of the same data; PEOPLE=100000: as many

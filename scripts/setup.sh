@@ -8,7 +8,7 @@
 #   test    all of these, and what the whole-system tests look at Woad with: Prometheus, Python with venv, curl, Chromium,
 #           Apache's program with mod_auth_openidc, nginx and HAProxy (the tests start them with configurations of their own; no
 #           service is set up), rpm and Ansible, age, the grid's clients of VOMS, oidc-agent, XRootD, Samba,
-#           xmlsec1, SimpleSAMLphp, LemonLDAP::NG; and what the
+#           xmlsec1, SimpleSAMLphp, LemonLDAP::NG, mod_auth_mellon, mod_shib; and what the
 #           fault lab breaks it with: iproute2, nftables, e2fsprogs, libfaketime
 #   verify  and rustfmt, clippy
 set -euo pipefail
@@ -110,6 +110,8 @@ if wants test; then
     have xmlsec1 || clients+=(xmlsec1)
     [[ -d /usr/share/simplesamlphp/www ]] || clients+=(simplesamlphp php-cli php-xml php-mbstring)
     [[ -d /usr/share/lemonldap-ng/portal ]] || clients+=(liblemonldap-ng-portal-perl liblasso-perl libxml-simple-perl libio-string-perl)
+    [[ -e /usr/lib/apache2/modules/mod_auth_mellon.so ]] || clients+=(libapache2-mod-auth-mellon)
+    [[ -e /usr/lib/apache2/modules/mod_shib.so ]] || clients+=(libapache2-mod-shib)
     # What opens a backup without Woad.
     have age || clients+=(age)
     # The fault lab's: namespaces, packet filter, disks, system calls, clocks.

@@ -20,6 +20,7 @@ mod families;
 mod follower_tokens;
 mod grants;
 mod import;
+mod institutes;
 mod introspection;
 mod large;
 mod limit;
@@ -76,6 +77,7 @@ const USAGE: &str = "usage: woad-benches quick                (everything that i
                                             --families N, --tokens N: as many)\n\
     woad-benches lists [N]                 (a million people, or N, at one node, and every list of them)\n\
     woad-benches import [N]                (10⁵ people, or N, by `woadctl import file`, beside the same by SCIM)\n\
+    woad-benches institutes                (searches among 10,000 institutes beside the same among 100)\n\
     woad-benches directory [N]             (50,000 people, or N, from slapd, beside as many by SCIM)\n\
     woad-benches backup [N]                (backup and restore of a million people, or N, beside tar, zstd and age)\n\
     woad-benches signer ES256|RS256 PORT   (what a token costs at least: started by quick)\n\
@@ -99,6 +101,7 @@ fn main() -> ExitCode {
         ["lists", count] => count.parse().context("no count of people").and_then(lists::run),
         ["import"] => import::run(100_000),
         ["import", count] => count.parse().context("no count of people").and_then(import::run),
+        ["institutes"] => institutes::run(),
         ["directory"] => directory::run(50_000),
         ["directory", count] => count.parse().context("no count of people").and_then(directory::run),
         ["backup"] => backup::run(1_000_000),

@@ -102,7 +102,15 @@ impl Cluster {
     /// # Errors
     /// When it does not start.
     pub async fn one_beside() -> Result<Self> {
-        Self::assemble(Setup { nodes: 1, ..Setup::default() }, "", None).await
+        Self::configured_beside("").await
+    }
+
+    /// The same, with further sections in its configuration.
+    ///
+    /// # Errors
+    /// When it does not start.
+    pub async fn configured_beside(sections: &str) -> Result<Self> {
+        Self::assemble(Setup { nodes: 1, ..Setup::default() }, sections, None).await
     }
 
     async fn assemble(setup: Setup, sections: &str, turn: Option<OwnedSemaphorePermit>) -> Result<Self> {

@@ -32,7 +32,8 @@ impl Documents {
             (format!("https://{}", listener.local_addr()?), Arc::<Mutex<BTreeMap<String, Bytes>>>::default());
         let served = Arc::clone(&all);
         let service = hyper::service::service_fn(move |request: Request<Incoming>| {
-            let found = served.lock().unwrap_or_else(PoisonError::into_inner).get(request.uri().path()).cloned();
+            let path = request.uri().path_and_query().map_or("", |path| path.as_str());
+            let found = served.lock().unwrap_or_else(PoisonError::into_inner).get(path).cloned();
             let status = if found.is_some() { 200 } else { 404 };
             std::future::ready(Response::builder().status(status).body(Full::new(found.unwrap_or_default())))
         });
@@ -48,7 +49,7 @@ impl Documents {
         Ok(Self { origin, all, _serving: AbortOnDropHandle::new(serving) })
     }
 
-    /// Has this document at a path from now on. Returns its address.
+    /// Has this document at a path, with its query, from now on. Returns its address.
     pub fn put(&self, path: &str, document: String) -> String {
         self.all.lock().unwrap_or_else(PoisonError::into_inner).insert(path.to_owned(), document.into());
         format!("{}{path}", self.origin)

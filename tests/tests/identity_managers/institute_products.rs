@@ -1,4 +1,4 @@
-//! People of SimpleSAMLphp, which is connected by itself, and of LemonLDAP::NG, which is in a federation, sign in with Chromium.
+//! People of SimpleSAMLphp, which is connected by itself, and of LemonLDAP, which is in a federation, sign in with Chromium.
 //!
 //! The providers are at `127.0.0.1` and we are at `localhost`: two sites, between which a browser keeps `SameSite` cookies back.
 

@@ -1,4 +1,4 @@
-//! People from directories and other providers: slapd, Samba as Active Directory, a second Woad, SimpleSAMLphp, LemonLDAP::NG,
+//! People from directories and other providers: slapd, Samba as Active Directory, a second Woad, SimpleSAMLphp, LemonLDAP,
 //! and mocks on loopback for what
 //! only products do that can't run here.
 
@@ -10,8 +10,10 @@ mod federation;
 mod institute;
 mod institute_products;
 mod mock_directory;
+mod mock_entity;
 mod mock_institute;
 mod mock_provider;
+mod openid_federation;
 mod organisation;
 mod provider;
 mod provider_products;

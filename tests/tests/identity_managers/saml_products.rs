@@ -1,4 +1,4 @@
-//! SimpleSAMLphp and LemonLDAP::NG as identity providers, with the configurations in `tests/saml`, behind TLS at `127.0.0.1`.
+//! SimpleSAMLphp and LemonLDAP as identity providers, with the configurations in `tests/saml`, behind TLS at `127.0.0.1`.
 
 use std::fs;
 use std::net::SocketAddr;

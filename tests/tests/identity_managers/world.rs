@@ -12,6 +12,7 @@ use woad_tests::{
 };
 
 pub(crate) const SCOPE: &str = "openid profile email offline_access wlcg.groups";
+const OUTGOING: &str = "[outgoing]\nallow = ['127.0.0.0/8']\n";
 pub(crate) const PATIENCE: Duration = Duration::from_secs(80);
 
 pub(crate) struct World {
@@ -60,8 +61,21 @@ pub(crate) fn says(page: &Page, words: &str) -> bool {
 
 impl World {
     pub(crate) async fn new(nodes: usize) -> Result<Self> {
-        let cluster =
-            Cluster::configured(Setup { nodes, ..Setup::default() }, "[outgoing]\nallow = ['127.0.0.0/8']\n").await?;
+        Self::with_outgoing(nodes, "").await
+    }
+
+    /// With these lines in the section `outgoing` of each node.
+    pub(crate) async fn with_outgoing(nodes: usize, lines: &str) -> Result<Self> {
+        Self::of(Cluster::configured(Setup { nodes, ..Setup::default() }, &format!("{OUTGOING}{lines}")).await?).await
+    }
+
+    /// Of one node, beside another.
+    pub(crate) async fn beside() -> Result<Self> {
+        Self::of(Cluster::configured_beside(OUTGOING).await?).await
+    }
+
+    async fn of(cluster: Cluster) -> Result<Self> {
+        let nodes = cluster.nodes.len();
         let gate = cluster.gate().await?;
         let realm = cluster.realm_behind(&gate, 0, json!({ "default_profile": "wlcg" })).await?;
         let portal = Application::register(&cluster.node(0)?.admin, &realm, "portal", Kind::Confidential).await?;

@@ -16,5 +16,7 @@ mod libraries;
 mod links;
 mod oidc_agent;
 mod organisation;
+mod saml_modules;
+mod saml_requests;
 mod world;
 mod xrootd;

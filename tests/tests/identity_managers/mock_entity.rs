@@ -1,0 +1,81 @@
+//! Entities of an OpenID Federation, whose statements lie on one server.
+
+use std::sync::Arc;
+
+use anyhow::Result;
+use aws_lc_rs::rand::SystemRandom;
+use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair as _};
+use base64::Engine as _;
+use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use reqwest::Url;
+use serde_json::{Value, json};
+use woad_tests::Documents;
+use woad_tests::saml::now;
+
+use crate::world::with;
+
+pub(crate) const STATEMENT: &str = "entity-statement+jwt";
+
+pub(crate) struct Entity {
+    pub(crate) id: String,
+    name: &'static str,
+    key: EcdsaKeyPair,
+    server: Arc<Documents>,
+}
+
+impl Entity {
+    /// One with a new key. It has published nothing.
+    pub(crate) fn new(server: &Arc<Documents>, name: &'static str) -> Result<Self> {
+        let key = EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING)?;
+        Ok(Self { id: server.put(&format!("/{name}"), String::new()), name, key, server: Arc::clone(server) })
+    }
+
+    pub(crate) fn jwks(&self) -> Value {
+        let point = self.key.public_key().as_ref();
+        let [x, y] = [&point[1..33], &point[33..]].map(|half| BASE64_URL_SAFE_NO_PAD.encode(half));
+        json!({ "keys": [{ "kty": "EC", "crv": "P-256", "x": x, "y": y, "kid": self.name }] })
+    }
+
+    /// As a setting names it as an anchor.
+    pub(crate) fn pinned(&self) -> String {
+        format!("{} {:#}", self.id, self.jwks())
+    }
+
+    /// A JWT of its own that lasts ten minutes, unless the claims say otherwise.
+    pub(crate) fn sign(&self, typ: &str, claims: &Value) -> Result<String> {
+        let claims = with(&json!({ "iss": self.id, "iat": now(), "exp": now() + 600, "jti": rand_id()? }), claims);
+        let header = json!({ "alg": "ES256", "kid": self.name, "typ": typ });
+        let input = [header, claims].map(|part| BASE64_URL_SAFE_NO_PAD.encode(part.to_string())).join(".");
+        Ok(format!("{input}.{}", BASE64_URL_SAFE_NO_PAD.encode(self.key.sign(&SystemRandom::new(), input.as_bytes())?)))
+    }
+
+    /// What it says of itself.
+    pub(crate) fn configuration(&self, superiors: &[&Self], more: &Value) -> Result<String> {
+        let claims = json!({
+            "sub": self.id, "jwks": self.jwks(), "authority_hints": superiors.iter().map(|one| &one.id).collect::<Vec<_>>(),
+            "metadata": { "federation_entity": { "federation_fetch_endpoint": format!("{}/fetch", self.id) } },
+        });
+        self.sign(STATEMENT, &with(&claims, more))
+    }
+
+    pub(crate) fn publish(&self, superiors: &[&Self], more: &Value) -> Result<()> {
+        self.server.put(&format!("/{}/.well-known/openid-federation", self.name), self.configuration(superiors, more)?);
+        Ok(())
+    }
+
+    /// Publishes that the entity with this id has these keys.
+    pub(crate) fn vouch_for(&self, id: &str, jwks: &Value, more: &Value) -> Result<()> {
+        let url = Url::parse_with_params(&self.id, [("sub", id)])?;
+        let statement = self.sign(STATEMENT, &with(&json!({ "sub": id, "jwks": jwks }), more))?;
+        self.server.put(&format!("/{}/fetch?{}", self.name, url.query().unwrap_or_default()), statement);
+        Ok(())
+    }
+
+    pub(crate) fn vouch(&self, below: &Self, more: &Value) -> Result<()> {
+        self.vouch_for(&below.id, &below.jwks(), more)
+    }
+}
+
+fn rand_id() -> Result<String> {
+    Ok(BASE64_URL_SAFE_NO_PAD.encode(aws_lc_rs::rand::generate::<[u8; 16]>(&SystemRandom::new())?.expose()))
+}
