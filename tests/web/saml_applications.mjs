@@ -22,8 +22,6 @@ async function add() {
   await page.getByRole('link', { name: 'Add an application that speaks SAML' }).click();
   await page.locator('#client_name').fill('Wiki');
   await page.locator('#lines-saml_metadata').fill('<html>');
-  await main.locator('summary').click();
-  await page.locator('#lines-saml_attributes').fill('memberOf=groups\nmail=email');
   await main.locator('form button[type=submit]').click();
   await page.getByText('well-formed XML').first().waitFor();
   await look(page, 'form');
@@ -32,6 +30,12 @@ async function add() {
   await page.getByText('Now give it our metadata').waitFor();
   await look(page, 'application');
   const id = new URL(page.url()).pathname.split('/').pop();
+  await page.getByRole('link', { name: 'Change', exact: true }).click();
+  await main.locator('summary').click();
+  await page.locator('#lines-saml_attributes').fill('memberOf=groups\nmail=email');
+  await look(page, 'change');
+  await main.locator('form button[type=submit]').click();
+  await page.waitForURL((url) => url.pathname.endsWith(id));
   await page.context().clearCookies();
   return id;
 }

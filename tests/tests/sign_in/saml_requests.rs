@@ -5,6 +5,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use http::Method;
 use serde_json::{Value, json};
+use woad_test_authenticator::App;
 use woad_tests::saml::{self, SamlKey, instant};
 use woad_tests::{Answer, Browser, Form, Page, not_exercised};
 
@@ -128,6 +129,23 @@ async fn a_changed_request_gains_neither_another_address_nor_a_weaker_sign_in() 
         .send("DELETE", "/v1/realms/main/clients/shop", "application/json", Vec::new().into())
         .await?;
     add(&world, "twin", twin()).await?.expect(201)?;
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_application_that_asks_for_a_second_factor_gets_one() -> Result<()> {
+    let key = SamlKey::new()?;
+    let (world, mut browser, first) = scene([&key, &key]).await?;
+    ensure!(first.contains(":PasswordProtectedTransport</saml:AuthnContextClassRef>"), "{first}");
+    let page = browser.submit(&asking("", MFA)).await?;
+    let app = App::of_page(&page.answer()?.body).context("no app is offered")?;
+    browser.submit(&page.form("code")?.with("code", &app.code_in(0))).await?;
+    // One that asks for a password is told of that.
+    let password = MFA.replace("https://refeds.org/profile/mfa", "urn:oasis:names:tc:SAML:2.0:ac:classes:Password");
+    for (asked, class) in [(MFA, "/mfa"), ("", "/mfa"), (&password, ":Password")] {
+        let told = response(&browser.submit(&asking("", asked)).await?)?;
+        ensure!(told.contains(&format!("{class}</saml:AuthnContextClassRef>")), "{told}");
+    }
     world.cluster.finish().await
 }
 

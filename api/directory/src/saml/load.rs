@@ -132,7 +132,8 @@ pub fn finish(
     let failed = |state: &Synchronisation| state.feeds.iter().any(|feed| !feed.fault.is_empty());
     if has_written || failed(&old) != failed(&new) {
         let Report { created, changed, removed, .. } = report;
-        let changes = json!({ "created": created, "changed": changed, "removed": removed, "failed": failed(&new) });
+        let changes =
+            json!({ "created": created, "changed": changed, "institutes_removed": removed, "failed": failed(&new) });
         let by = source.acting(caller);
         domain::record(tx, &domain::proven(&source.realm, &by), "idm.sync", source.id.as_str(), changes)?;
     }
