@@ -31,7 +31,8 @@ async fn of_microsofts_tenants_only_the_listed_ones_come_in() -> Result<()> {
     ensure!(provider.asked("/token")[0].parameters["client_secret"] == SECRET);
     let (browser, page) = provider.visit(&world, "ms", &of(STRANGERS)).await?;
     ensure!(!has_session(&browser) && says(&page, "Your organisation at Microsoft is not among"), "{page:?}");
-    ensure!(world.cluster.nodes[0].log().contains(STRANGERS));
+    let is_logged = async || world.cluster.nodes[0].log().contains(STRANGERS).then_some(());
+    woad_tests::eventually("the log names the tenant", crate::world::PATIENCE, is_logged).await?;
     world.cluster.finish().await
 }
 
