@@ -79,6 +79,19 @@ def told(all_tests: list[Test], worked: float | None) -> list[str]:
     return lines
 
 
+def failures(report: str) -> list[str]:
+    """Why each failed test failed, for those who see only the end of a log."""
+    lines = []
+    for case in ElementTree.fromstring(report).iter("testcase"):
+        if case.find("failure") is None:
+            continue
+        output = "\n".join(case.itertext()).splitlines()
+        begins = [place for place, line in enumerate(output) if line.startswith("Error: ") or "panicked at" in line]
+        lines.append(f"Failed: {case.get('classname')} {case.get('name')}")
+        lines += [f"    {line[:400]}" for line in (output[begins[-1] :][:8] if begins else output[-8:])]
+    return lines
+
+
 def row(one: Sum) -> str:
     """A line of a table of sums."""
     return f"{one.seconds:8.1f} s  {one.name} ({one.tests})"
@@ -103,6 +116,12 @@ class SelfTest(unittest.TestCase):
         self.assertEqual(lines[3], "     7.0 s  woad-tests::faults (2)")
         self.assertEqual(lines[6], "     5.0 s  woad-tests::system c")
 
+    def test_failures(self) -> None:
+        """A failed test is named with its error."""
+        case = '<testcase name="a" classname="b"><failure/><system-err>noise\nError: why</system-err></testcase>'
+        self.assertEqual(failures(f"<testsuites>{case}</testsuites>"), ["Failed: b a", "    Error: why"])
+        self.assertEqual(failures(self.REPORT), [])
+
     def test_busy(self) -> None:
         """Waiting for a disk is no work."""
         self.assertEqual(busy("cpu  10 0 10 100 20 0 0", "cpu  40 0 20 120 60 0 0"), 0.4)
@@ -115,7 +134,8 @@ def main() -> None:
     worked = None
     if len(sys.argv) > 2:
         worked = busy(sys.argv[2], Path("/proc/stat").read_text(encoding="ascii").partition("\n")[0])
-    print("\n".join(told(tests(Path(sys.argv[1]).read_text(encoding="utf-8")), worked)))
+    report = Path(sys.argv[1]).read_text(encoding="utf-8")
+    print("\n".join(told(tests(report), worked) + failures(report)))
 
 
 if __name__ == "__main__":

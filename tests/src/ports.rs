@@ -1,7 +1,10 @@
 //! Ports for nodes and for applications.
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::os::linux::net::SocketAddrExt as _;
+use std::os::unix::net::{self, UnixDatagram};
 use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::{Mutex, PoisonError};
 
 use anyhow::{Context as _, Result};
 
@@ -15,7 +18,18 @@ const STRIDE: u32 = 7_919;
 
 static NEXT: AtomicU32 = AtomicU32::new(0);
 
-/// An address on loopback that nobody listens at, given out once by this process.
+/// A name in the abstract namespace for each port that was given out. The kernel frees them when the process ends.
+static RESERVED: Mutex<Vec<UnixDatagram>> = Mutex::new(Vec::new());
+
+/// Keeps other tests from taking a port while nobody listens there: before its node has started, or while it restarts.
+fn reserve(port: u16) -> Option<()> {
+    let name = net::SocketAddr::from_abstract_name(format!("woad-test-port-{port}")).ok()?;
+    let held = UnixDatagram::bind_addr(&name).ok()?;
+    RESERVED.lock().unwrap_or_else(PoisonError::into_inner).push(held);
+    Some(())
+}
+
+/// An address on loopback that nobody listens at, and that no other test gets while this process lives.
 ///
 /// # Errors
 /// When the machine has none left.
@@ -26,6 +40,8 @@ pub fn free() -> Result<SocketAddr> {
             let offset = start.wrapping_add(NEXT.fetch_add(1, Ordering::Relaxed)) % u32::from(RANGE.end - RANGE.start);
             let port = RANGE.start + u16::try_from(offset).ok()?;
             let address = SocketAddr::from((Ipv4Addr::LOCALHOST, port));
+            // In this order: to try the port of another test could keep its node from listening.
+            reserve(port)?;
             TcpListener::bind(address).ok().map(|_| address)
         })
         .context("no free port on loopback")

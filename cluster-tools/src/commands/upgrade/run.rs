@@ -98,9 +98,22 @@ fn due<'a>(nodes: &'a [Node], args: &RunArgs) -> Vec<&'a Node> {
     due
 }
 
+/// Asks again while nothing has happened: a node that has just come back may not have reached the others yet.
+async fn patiently<T>(patience: Duration, ask: impl AsyncFn() -> Result<T, Failure>) -> Result<T, Failure> {
+    let began = Instant::now();
+    loop {
+        match ask().await {
+            Err(Failure::Unreachable { .. } | Failure::Unavailable(_)) if began.elapsed() < patience => {
+                tokio::time::sleep(LOOK).await;
+            }
+            answer => return answer,
+        }
+    }
+}
+
 async fn restart(operator: &Operator, node: &Node, patience: Duration) -> Result<(), Failure> {
     let id = node.id.to_string();
-    match operator.call(Call::ask(&RESTART, &[&id])).await {
+    match patiently(patience, async || operator.call(Call::ask(&RESTART, &[&id])).await).await {
         // The node that is asked may itself be the one, and its answer be lost.
         Ok(_) | Err(Failure::Unknown(_)) => note(&format!("node {id} restarts")),
         Err(failure)
@@ -150,7 +163,7 @@ pub(super) async fn run(operator: &Operator, args: &RunArgs) -> Result<(), Failu
             restart(operator, node, args.patience).await?;
         }
     }
-    let (_, nodes) = look(operator).await?;
+    let (_, nodes) = patiently(args.patience, async || look(operator).await).await?;
     let versions = nodes.iter().map(|node| json!({ "node": node.id, "version": node.running() }));
     let answer = json!({ "restarted": due, "nodes": versions.collect::<Vec<_>>() });
     operator.output.show(&answer, |_| told(&nodes, &due))
