@@ -9,6 +9,7 @@ to the domain, that no Rust file is too long, and that no more files need each o
     node, api/* -> api/scim-resources -> api/identity        node, api/pages, api/iam, api/admin -> api/enrolment -> api/identity
     node, api/* -> api/sources -> api/directory -> api/identity        api/sources -> api/http, outgoing
     api/identity, api/directory, api/sources -> saml
+    node, api/* -> api/authorisation -> api/directory, api/enrolment
     node, api/*, woadctl -> attribute-certificates        node, api/* without identity, woadctl -> grid-certificates
 
 `raft-store` never names a user, `identity` never names HTTP, protocols never import each other, and the programs that look
@@ -36,6 +37,8 @@ TEXT_FILE = "woad-text-file"
 ENROLMENT = "woad-enrolment"
 # Identity managers: what their settings mean, and what becomes of what they say. More of the domain.
 DIRECTORY = "woad-directory"
+# Roles of applications, policy decisions, events, reports. More of the domain.
+AUTHORISATION = "woad-authorisation"
 # Asks them.
 SOURCES = "woad-sources"
 # Requests to servers that others name.
@@ -92,9 +95,10 @@ def allowed(name, folder, members):
         IDENTITY: {CORE, ATTRIBUTE_CERTIFICATES, FIELDS, SAML},
         ENROLMENT: {IDENTITY, CORE},
         DIRECTORY: {IDENTITY, CORE, FIELDS, SAML},
+        AUTHORISATION: {IDENTITY, ENROLMENT, DIRECTORY, CORE},
         SOURCES: {DIRECTORY, HTTP, IDENTITY, CORE, OUTGOING, SAML},
         SCIM_RESOURCES: {IDENTITY, CORE},
-        FRAME: {HTTP, IDENTITY, ENROLMENT, CORE},
+        FRAME: {HTTP, IDENTITY, ENROLMENT, CORE, WIRE},
         HTTP: {IDENTITY, CORE, ADMISSION, OUTGOING, WIRE, GRID_CERTIFICATES},
         STORE: {CORE, ADMISSION},
         SIMULATION: {STORE, CORE},
@@ -113,7 +117,7 @@ def allowed(name, folder, members):
         protocols = {member for member, where in members.items() if where.startswith("api/")}
         return {STORE, CORE, ADMISSION, OUTGOING, TEXT_FILE, BACKUP} | certificates | protocols
     if folder.startswith("api/"):
-        domain = {IDENTITY, ENROLMENT, DIRECTORY}
+        domain = {IDENTITY, ENROLMENT, DIRECTORY, AUTHORISATION}
         return domain | {HTTP, SOURCES, FRAME, SCIM_RESOURCES, CORE, WIRE, ATTRIBUTE_CERTIFICATES, GRID_CERTIFICATES}
     return None
 
@@ -149,7 +153,7 @@ def check_tables(root):
         r"\.\s*(get|find|all|scan|insert|put|put_blind|delete|touch|marker|epoch|open|seal)::<|\bwoad_identity::domain\b"
     )
     for folder in sorted(Path(root, "api").iterdir()):
-        if folder.name in {"identity", "enrolment", "directory", "http"}:
+        if folder.name in {"identity", "enrolment", "directory", "authorisation", "http"}:
             continue
         for path in sorted(folder.rglob("*.rs")):
             for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1):
