@@ -75,8 +75,8 @@ async fn a_request_reads_this_many_keys_and_ranges() {
         ("token", of(9, 0)),
         ("introspection of a client's token", of(9, 0)),
         ("introspection of a user's token", of(16, 1)),
-        ("userinfo", of(26, 2)),
-        ("refresh", of(25, 1)),
+        ("userinfo", of(27, 2)),
+        ("refresh", of(26, 1)),
         ("revocation", of(13, 0)),
     ];
     assert_eq!(read, expected);
@@ -97,8 +97,8 @@ async fn a_transaction_has_this_many_guards_mutations_events_and_bytes() {
     let of = |guards, mutations, events, bytes| Written { guards, mutations, events, bytes };
     let expected = [
         ("revocation", of(7, 1, 1, 490)),
-        ("refresh with rotation", of(14, 2, 0, 585)),
-        ("redemption of a code", of(16, 4, 0, 861)),
+        ("refresh with rotation", of(15, 2, 0, 601)),
+        ("redemption of a code", of(17, 4, 0, 877)),
     ];
     assert_eq!(came, expected);
 }

@@ -41,6 +41,9 @@ struct ScopePolicyView {
     /// The account it applies to. Without account and group it applies to everybody.
     account: Option<PolicyAccount>,
     group: Option<PolicyGroup>,
+    /// Not INDIGO's: only for those whose attribute has a value, as `site=cern`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    attribute: Option<String>,
     /// Null: all.
     scopes: Option<Vec<String>>,
 }
@@ -114,6 +117,7 @@ fn view<R: Read>(
         matching_policy: fields.matching.name(),
         account,
         group: group.map(|group| PolicyGroup { uuid: group.value, name: group.display, location: group.at }),
+        attribute: fields.attribute.map(|(name, value)| format!("{name}={value}")),
         scopes: fields.scopes,
     })
 }
@@ -174,7 +178,7 @@ impl NewScopePolicy {
         if description.chars().count() > policy::MAX_DESCRIPTION {
             return Err(invalid("The description string must be at most 512 characters long"));
         }
-        Ok(PolicyFields { description, rule, matching, selector, scopes })
+        Ok(PolicyFields { description, rule, matching, selector, attribute: None, scopes })
     }
 }
 
@@ -235,7 +239,14 @@ async fn replace(call: Call<NewScopePolicy>) -> Result<(), IamError> {
     let fields = asked(&call).await;
     let done = call.transact(|tx| {
         call.may(tx, Right::Administer)?;
-        let done = policy::update(tx, call.realm_id(), policy_id(&call)?, &fields.clone()?, None, &call.caller)?;
+        // INDIGO's clients don't know of attributes, and must not widen a policy by sending it back.
+        let stored = call
+            .see(tx, Right::Administer)?
+            .policy(policy_id(&call)?)?
+            .map(|stored| stored.row.fields())
+            .transpose()?;
+        let fields = PolicyFields { attribute: stored.and_then(|stored| stored.attribute), ..fields.clone()? };
+        let done = policy::update(tx, call.realm_id(), policy_id(&call)?, &fields, None, &call.caller)?;
         let refusal = |error| -> Stop<IamError> {
             match error {
                 UpdatePolicyError::NotFound => no_policy(call.parameter(0)).into(),
@@ -316,5 +327,7 @@ impl From<ScopePolicyView> for OpaPolicy {
 async fn for_opa(call: Call) -> Result<Json<OpaPolicies>, IamError> {
     let all = all(&call).await?;
     let plain = all.into_iter().filter(|policy| policy.matching_policy != Matching::Regexp.name());
+    // That form has no place for an attribute: such a policy would permit something to everybody.
+    let plain = plain.filter(|policy| policy.attribute.is_none() || policy.rule == Rule::Deny.name());
     Ok(Json(OpaPolicies { policies: plain.map(OpaPolicy::from).collect() }))
 }

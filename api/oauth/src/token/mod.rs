@@ -69,6 +69,7 @@ pub(crate) async fn handle(services: Services, TokenCall(call): TokenCall) -> Re
     services.metrics.token(label, outcome);
     if outcome == TokenOutcome::Issued {
         services.figures.token(&call.realm.key);
+        services.tokens_by_client.add(&call.realm.key, &call.credentials.client_id, 1);
     }
     // Devices poll as often as they are told to.
     if outcome != TokenOutcome::Pending {

@@ -226,6 +226,7 @@ fn scopes_are_filtered_before_consent_and_at_each_issuance() {
         rule: Rule::Deny,
         matching: Matching::Equal,
         selector: Selector::Everybody,
+        attribute: None,
         scopes: Some(vec!["profile".into()]),
     };
     flow.world.decided(|tx| policy::create(tx, &vo(), &fields, &root())).unwrap();

@@ -94,6 +94,9 @@ pub(super) fn check(
         Ok(fields) => fields,
         Err(invalid) => return Ok(Err(invalid.into())),
     };
+    if fields.attribute.is_some() && read.level() < raft_store_core::Level::PEOPLE {
+        return Ok(Err(InvalidPolicy::AttributeTooEarly.into()));
+    }
     match fields.selector {
         Selector::Account(id) if user::get(read, realm, id)?.is_none() => {
             return Ok(Err(CreatePolicyError::NoSuchAccount));
@@ -136,12 +139,16 @@ pub(super) fn described(fields: &PolicyFields) -> Value {
         Selector::Group(id) => (None, Some(id.to_string())),
         Selector::Everybody => (None, None),
     };
-    json!({
+    let mut described = json!({
         "description": fields.description,
         "rule": fields.rule.name(),
         "matching_policy": fields.matching.name(),
         "account": account,
         "group": group,
         "scopes": fields.scopes,
-    })
+    });
+    if let (Some(all), Some((name, value))) = (described.as_object_mut(), &fields.attribute) {
+        all.insert("attribute".to_owned(), format!("{name}={value}").into());
+    }
+    described
 }

@@ -1,12 +1,13 @@
 //! Which policy decides a scope for a person.
 
-use raft_store_core::{Abort, Read};
+use raft_store_core::{Abort, Stored};
 
 use super::kinds::{Rule, Selector};
 use super::matcher::Matcher;
-use super::record::PolicyId;
-use crate::ids::{GroupId, RealmId, UserId};
+use super::record::{PolicyId, ScopePolicies, ScopePolicy};
+use crate::ids::{GroupId, UserId};
 use crate::scope::{Scope, ScopeList};
+use crate::user::{Attribute, Provenance};
 
 /// Where a policy stands; asked in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -55,27 +56,44 @@ struct Policy {
 /// The policies that concern one person.
 pub(crate) struct Policies(Vec<Policy>);
 
+/// What policies ask about a person.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Facts<'a> {
+    pub(crate) user: UserId,
+    /// The groups that they are in.
+    pub(crate) groups: &'a [GroupId],
+    /// Groups that they are in as well, of which only what denies something counts.
+    pub(crate) withheld: &'a [GroupId],
+    pub(crate) attributes: &'a [Attribute],
+}
+
+/// Where a policy stands for a person; `None`: it is not about them.
+pub(super) fn level_of(row: &ScopePolicy, person: Facts<'_>) -> Result<Option<Level>, Abort> {
+    let rule = row.rule()?;
+    // What people have written themselves permits nothing.
+    let counts = |one: &Attribute| rule == Rule::Deny || one.provenance != Provenance::Themselves.stored();
+    let is_asked = |one: &Attribute| one.name == row.attribute_name && one.value == row.attribute_value && counts(one);
+    if !row.attribute_name.is_empty() && !person.attributes.iter().any(is_asked) {
+        return Ok(None);
+    }
+    Ok(match row.selector()? {
+        Selector::Account(account) if account == person.user => Some(Level::Account),
+        Selector::Group(group) if person.groups.contains(&group) => Some(Level::Group),
+        Selector::Group(group) if rule == Rule::Deny && person.withheld.contains(&group) => Some(Level::Group),
+        // Whoever has an attribute is nearer to a policy than everybody is, as the members of a group are.
+        Selector::Everybody if !row.attribute_name.is_empty() => Some(Level::Group),
+        Selector::Everybody => Some(Level::Default),
+        Selector::Account(_) | Selector::Group(_) => None,
+    })
+}
+
 impl Policies {
-    /// Reads them. `groups` are those that the person is in. Of those in `withheld`, in which they are as well, only what denies
-    /// something counts.
-    pub(crate) fn of(
-        read: &impl Read,
-        realm: &RealmId,
-        user: UserId,
-        groups: &[GroupId],
-        withheld: &[GroupId],
-    ) -> Result<Self, Abort> {
+    /// Those of `all` that are about a person.
+    pub(crate) fn among(all: &[Stored<ScopePolicies>], person: Facts<'_>) -> Result<Self, Abort> {
         let mut policies = Vec::new();
-        for stored in super::list(read, realm)? {
-            let rule = stored.row.rule()?;
-            let level = match stored.row.selector()? {
-                Selector::Account(account) if account == user => Level::Account,
-                Selector::Group(group) if groups.contains(&group) => Level::Group,
-                Selector::Group(group) if rule == Rule::Deny && withheld.contains(&group) => Level::Group,
-                Selector::Everybody => Level::Default,
-                Selector::Account(_) | Selector::Group(_) => continue,
-            };
-            let matcher = Matcher::of(&stored.row)?;
+        for stored in all {
+            let Some(level) = level_of(&stored.row, person)? else { continue };
+            let (rule, matcher) = (stored.row.rule()?, Matcher::of(&stored.row)?);
             let group = if let Selector::Group(group) = stored.row.selector()? { Some(group) } else { None };
             policies.push(Policy { level, group, id: stored.key.1, rule, matcher });
         }

@@ -17,6 +17,8 @@ pub struct PolicyFields {
     pub matching: Matching,
     /// The people it applies to.
     pub selector: Selector,
+    /// Of these, only those whose attribute of this name has this value.
+    pub attribute: Option<(String, String)>,
     /// Which scopes; `None`: all.
     pub scopes: Option<Vec<String>>,
 }
@@ -33,6 +35,14 @@ pub enum InvalidPolicy {
     /// `PATH` and `REGEXP` compare with scopes, and there are none.
     #[error("matching policy {} needs scopes", .0.name())]
     ScopesNeeded(Matching),
+    /// The attribute that it asks for.
+    #[error("attribute: a name of 1 to 64 characters and a value of at most 256 are needed, as site=cern")]
+    Attribute,
+    /// Nodes of 0.2 would apply it to everybody.
+    #[error(
+        "a policy can ask for an attribute once the cluster's upgrade is finalised: run `woadctl upgrade finalise`"
+    )]
+    AttributeTooEarly,
     /// More than [`MAX_POLICY_SCOPES`].
     #[error("more than {MAX_POLICY_SCOPES} scopes")]
     TooManyScopes,
@@ -55,13 +65,25 @@ impl PolicyFields {
             rule: Rule::Permit,
             matching: Matching::Equal,
             selector: Selector::Everybody,
+            attribute: None,
             scopes: None,
         }
+    }
+
+    /// Reads `name=value`. Text without `=` gets no name, and is refused when the policy is checked.
+    #[must_use]
+    pub fn condition(text: &str) -> (String, String) {
+        text.split_once('=')
+            .map(|(name, value)| (text::trimmed(name).to_owned(), text::trimmed(value).to_owned()))
+            .unwrap_or_default()
     }
 
     /// The same with its scopes in the form in which they are stored and compared, each once.
     pub(super) fn checked(&self) -> Result<Self, InvalidPolicy> {
         text::check(&self.description, 0, MAX_DESCRIPTION).map_err(InvalidPolicy::Description)?;
+        if let Some((name, value)) = &self.attribute {
+            text::check(name, 1, 64).and(text::check(value, 0, 256)).map_err(|_| InvalidPolicy::Attribute)?;
+        }
         let Some(scopes) = &self.scopes else {
             return match self.matching {
                 Matching::Equal => Ok(self.clone()),
@@ -98,6 +120,7 @@ impl PolicyFields {
             scopes
         };
         (self.rule, self.matching, self.selector) == (other.rule, other.matching, other.selector)
+            && self.attribute == other.attribute
             && sorted(self) == sorted(other)
     }
 
@@ -115,6 +138,7 @@ impl PolicyFields {
             Selector::Group(group) => (Vec::new(), group.0.to_vec()),
             Selector::Everybody => (Vec::new(), Vec::new()),
         };
+        (row.attribute_name, row.attribute_value) = self.attribute.clone().unwrap_or_default();
         row.all_scopes = self.scopes.is_none();
         row.scopes = self.scopes.clone().unwrap_or_default();
     }

@@ -7,6 +7,7 @@
 mod compiled;
 mod create;
 mod delete;
+mod draft;
 mod evaluate;
 mod fields;
 mod kinds;
@@ -34,7 +35,9 @@ pub use record::{PolicyId, RealmPolicies, ScopePolicies, ScopePolicy};
 pub use update::{UpdatePolicyError, update};
 
 pub(crate) use delete::purge;
-pub(crate) use evaluate::Policies;
+pub use draft::Draft;
+pub(crate) use draft::named_by;
+pub(crate) use evaluate::{Facts, Policies};
 
 use crate::ids::RealmId;
 

@@ -51,6 +51,12 @@ pub struct ScopePolicy {
     /// Cluster time in ms.
     #[prost(uint64, tag = "9")]
     pub modified_ms: u64,
+    /// It concerns only people with this attribute; empty: it asks for none.
+    #[prost(string, tag = "10")]
+    pub attribute_name: String,
+    /// The value that the attribute must have.
+    #[prost(string, tag = "11")]
+    pub attribute_value: String,
 }
 
 impl ScopePolicy {
@@ -64,6 +70,8 @@ impl ScopePolicy {
             rule: self.rule()?,
             matching: Matching::from_stored(self.matching)?,
             selector: self.selector()?,
+            attribute: (!self.attribute_name.is_empty())
+                .then(|| (self.attribute_name.clone(), self.attribute_value.clone())),
             scopes: (!self.all_scopes).then(|| self.scopes.clone()),
         })
     }

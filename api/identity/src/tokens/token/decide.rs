@@ -7,6 +7,7 @@ use super::jti::GrantId;
 use super::judge::{Asked, Case, OPENID, judge};
 use super::person::Person;
 use super::profile::Profile;
+use super::roles::Roles;
 use crate::audience::Audience;
 use crate::binding::{Confirmation, Unbound};
 use crate::client::{AuthMethod, AuthenticatedClient, Client, Clients, GrantType};
@@ -137,6 +138,8 @@ pub struct Permit {
     pub(super) exchanged: Option<ExchangedSubject>,
     pub(super) grant: Option<GrantId>,
     pub(super) groups: Option<GroupLimit>,
+    /// Those of the audience, and for the ID token those of the client.
+    pub(super) roles: Roles,
     pub(super) scopes: ScopeList,
     pub(super) audience: Audience,
     pub(super) lifetime: u32,
@@ -342,6 +345,11 @@ pub(super) fn decide_on(
     if client.require_second_factor && signed_in.as_ref().is_some_and(|by| !Amr::are_two_factors(&by.amr)) {
         return Ok(Err(IssueRefused::SecondFactor));
     }
+    let applications = ask.audience.values().iter().map(String::as_str).chain([ask.client.key.1.as_str()]);
+    let roles = signed_in.as_ref().map(|by| Roles::of(read, &realm.key, (&by.person, judged.profile), applications));
+    let roles = roles.transpose()?.unwrap_or_default();
+    // No token tells of a role beyond its end.
+    let left = roles.seconds_left(read.now());
     let nbf = judged.profile.has_nbf(settings.include_nbf);
     Ok(Ok(Permit {
         issuer: settings.issuer.clone(),
@@ -352,13 +360,14 @@ pub(super) fn decide_on(
         groups: ask.subject.groups().cloned(),
         scopes,
         audience: ask.audience.clone(),
-        lifetime: lifetime(client, settings, ask.expires_in),
+        roles,
+        lifetime: lifetime(client, settings, ask.expires_in).min(left),
         profile: judged.profile,
         nbf_offset: nbf.then_some(settings.nbf_offset_seconds),
         authn_info: settings.include_authn_info,
         id_lifetime: match client.id_token_validity_seconds {
-            0 => settings.id_token_seconds,
-            seconds => seconds,
+            0 => settings.id_token_seconds.min(left),
+            seconds => seconds.min(left),
         },
         require_auth_time: client.require_auth_time,
         rfc9068: client.rfc9068_access_tokens,

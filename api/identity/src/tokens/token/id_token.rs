@@ -115,6 +115,7 @@ pub(super) fn claims(permit: &Permit, auth_time: bool, tie: Tie<'_>) -> Result<V
     let wlcg = permit.profile == Profile::Wlcg;
     let mut personal = signed_in.person.brief(&permit.scopes, permit.profile);
     permit.put_wlcg_groups(&mut personal);
+    personal.extend(permit.roles.claims(permit.profile, &[permit.client.as_str()]));
     let claims = Claims {
         wlcg_ver: wlcg.then_some(WLCG_VERSION),
         sub: permit.sub(),

@@ -9,6 +9,7 @@ use super::judge::{still_given, still_held};
 use super::live::{Inactive, Live, live};
 use super::person::{Person, ROLES, WLCG_GROUPS, is_personal};
 use super::profile::Profile;
+use super::roles;
 use crate::binding::Confirmation;
 use crate::client::AuthenticatedClient;
 use crate::grant::Behind;
@@ -115,12 +116,10 @@ fn of_access_token(
         }
     };
     let callers = caller.record().scopes()?;
-    Ok(Introspection::Active(fields(
-        token,
-        &shown(&scopes, &callers, &realm.row.path_scopes),
-        &scopes,
-        person.as_ref(),
-    )))
+    let roles = person.as_ref().map(|person| roles::still_held(read, &realm.key, person, &token.claims)).transpose()?;
+    let mut out = fields(token, &shown(&scopes, &callers, &realm.row.path_scopes), &scopes, person.as_ref());
+    out.extend(roles.into_iter().flatten());
+    Ok(Introspection::Active(out))
 }
 
 /// A refresh token is its client's own affair: who is held to tokens for itself sees no other client's.
@@ -213,7 +212,7 @@ fn told(claims: &AccessClaims, scopes: &ScopeList, person: &Person) -> Map<Strin
     let mut out = person.brief(scopes, profile);
     out.retain(|name, _| claims.rest.contains_key(name) || (profile == Profile::Iam && name != "attr"));
     for claim in ["groups", ROLES, WLCG_GROUPS] {
-        if claims.rest.contains_key(claim) {
+        if claims.rest.contains_key(claim) && (claim != ROLES || profile == Profile::Kc) {
             out.remove(claim);
             let groups = still_in(&claims.names(claim), person.groups());
             if !groups.is_empty() {

@@ -9,7 +9,7 @@ use super::group_limit::PROXY_GROUPS;
 use super::jti::Jti;
 use super::person::{ROLES, WLCG_GROUPS};
 use super::profile::{Profile, WLCG_ANY_AUDIENCE, WLCG_VERSION};
-use super::{act, groups};
+use super::{act, groups, roles};
 use crate::binding::Confirmation;
 use crate::keys::{MAX_TOKEN_BYTES, SignError, Signer, Typ};
 use crate::scope::ScopeList;
@@ -169,6 +169,7 @@ fn personal(permit: &Permit) -> Map<String, Value> {
         _ => told,
     });
     permit.put_wlcg_groups(&mut out);
+    out.extend(permit.roles.claims(profile, &roles::applications(permit.audience.values(), permit.client.as_str())));
     if let Some(limit) = &permit.groups {
         out.insert(PROXY_GROUPS.into(), limit.names().into());
     }

@@ -265,7 +265,12 @@ fn with_own_parts(
 }
 
 /// The roles that decide which of a client's scopes a person may have. Most clients hold none for which it takes a role.
-fn roles(read: &impl Read, realm: &Stored<Realms>, person: &Person, held: &ScopeList) -> Result<Vec<Role>, Abort> {
+pub(super) fn roles(
+    read: &impl Read,
+    realm: &Stored<Realms>,
+    person: &Person,
+    held: &ScopeList,
+) -> Result<Vec<Role>, Abort> {
     let takes_role = |scope: &Scope| !matches!(Power::of(scope.as_str()), Power::None | Power::Own);
     if person.is_limited() || !held.iter().any(takes_role) {
         return Ok(Vec::new());
@@ -278,7 +283,7 @@ fn roles(read: &impl Read, realm: &Stored<Realms>, person: &Person, held: &Scope
 }
 
 /// Whether a person with these roles may have a scope that the client holds.
-fn allowed(policies: &Policies, person: &Person, roles: &[Role], scope: &Scope) -> Verdict {
+pub(super) fn allowed(policies: &Policies, person: &Person, roles: &[Role], scope: &Scope) -> Verdict {
     if scope.as_str() == OPENID {
         return Verdict::Given(GivenBecause::OpenId);
     }

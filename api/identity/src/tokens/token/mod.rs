@@ -24,6 +24,9 @@ mod profile;
 mod rehearse;
 mod revoke;
 pub mod revoked;
+mod roles;
+mod size;
+mod trial;
 mod userinfo;
 
 #[cfg(test)]
@@ -66,5 +69,7 @@ pub use present::present_scopes;
 pub use profile::{Profile, WLCG_ANY_AUDIENCE};
 pub use rehearse::{Rehearsal, rehearse};
 pub use revoke::{NoSuchToken, Revocation, end_all, revoke, revoke_by_id};
+pub use size::{Foreseen, LARGE_TOKEN_BYTES, foresee};
+pub use trial::{ScopeTrial, permitted, scopes_in_use};
 pub(crate) use userinfo::claims_without_token;
 pub use userinfo::{Userinfo, UserinfoRefused, userinfo};

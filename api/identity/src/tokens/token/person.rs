@@ -11,14 +11,17 @@ use super::pairwise;
 use super::profile::Profile;
 use crate::group;
 use crate::ids::{GroupId, UserId};
-use crate::policy::Policies;
+use crate::policy::{self, Facts, Policies};
 use crate::realm::Realms;
 use crate::scope::{ScopeList, single_claim};
 use crate::user::{Address, Name, User, Users};
 
 /// Claims of access and ID tokens and of introspection that depend on the user's present data, but for those of
 /// [`affiliation`].
-const PERSONAL: [&str; 10] = [
+const PERSONAL: [&str; 13] = [
+    ROLES_OF,
+    REALM_ACCESS,
+    RESOURCE_ACCESS,
     "name",
     "preferred_username",
     "organisation_name",
@@ -66,8 +69,14 @@ pub(crate) const CLAIMS: [&str; 25] = [
     "attr",
     ASSURANCE,
 ];
-/// The claim that names groups as Keycloak does.
+/// The claim that names roles of applications; in the profile `kc`, groups.
 pub(super) const ROLES: &str = "roles";
+/// The claim that says whose roles these are.
+pub(super) const ROLES_OF: &str = "roles_of";
+/// Keycloak's claim for the roles of the realm.
+pub(super) const REALM_ACCESS: &str = "realm_access";
+/// Keycloak's claim for the roles of applications.
+pub(super) const RESOURCE_ACCESS: &str = "resource_access";
 /// The claim of a WLCG token that names groups.
 pub(super) const WLCG_GROUPS: &str = "wlcg.groups";
 
@@ -163,7 +172,13 @@ impl Person {
     }
 
     pub(super) fn policies(&self, read: &impl Read, realm: &Stored<Realms>) -> Result<Policies, Abort> {
-        Policies::of(read, &realm.key, self.id, &self.group_ids, self.withheld.as_deref().unwrap_or_default())
+        Policies::among(&policy::list(read, &realm.key)?, self.facts())
+    }
+
+    /// What scope policies ask about them.
+    pub(super) fn facts(&self) -> Facts<'_> {
+        let withheld = self.withheld.as_deref().unwrap_or_default();
+        Facts { user: self.id, groups: &self.group_ids, withheld, attributes: &self.row.attributes }
     }
 
     /// The few claims that tokens and introspection carry, by scope and profile; without WLCG groups.

@@ -7,7 +7,7 @@ use super::affiliation::VOPERSON_ID;
 use super::claims::{AccessClaims, VerifiedToken};
 use super::judge::{still_given, still_held};
 use super::live::Live;
-use super::person::{Person, ROLES};
+use super::person::{Person, ROLES, ROLES_OF};
 use super::profile::{Profile, WLCG_VERSION_CLAIM};
 use crate::realm::Realms;
 use crate::scope::ScopeList;
@@ -33,7 +33,7 @@ impl Profile {
             Self::Wlcg
         } else if told(VOPERSON_ID) {
             Self::Aarc
-        } else if told(ROLES) {
+        } else if told(ROLES) && !told(ROLES_OF) {
             Self::Kc
         } else {
             Self::Iam

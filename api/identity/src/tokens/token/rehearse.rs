@@ -137,6 +137,7 @@ impl Rehearsal {
         if let Some(signed_in) = permit.signed_in.as_ref().filter(|_| permit.scopes.has(OPENID)) {
             let claims: AccessClaims = serde_json::from_slice(&claims).map_err(|_| Abort::corrupt("claims"))?;
             self.userinfo = userinfo::told(&signed_in.person, &permit.scopes, &claims);
+            self.userinfo.extend(permit.roles.claims(permit.profile, &[permit.client.as_str()]));
         }
         Ok(())
     }

@@ -120,7 +120,7 @@ impl Scene {
         scopes: Option<&[&str]>,
     ) -> Result<PolicyId, CreatePolicyError> {
         let scopes = scopes.map(|scopes| scopes.iter().map(|&scope| scope.to_owned()).collect());
-        let fields = PolicyFields { description: String::new(), rule, matching, selector, scopes };
+        let fields = PolicyFields { description: String::new(), rule, matching, selector, attribute: None, scopes };
         self.decided(|tx| policy::create(tx, &vo(), &fields, &root())).map(|(id, _)| id)
     }
 

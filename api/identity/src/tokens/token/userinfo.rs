@@ -9,6 +9,7 @@ use super::judge::{OPENID, still_given};
 use super::live::{Inactive, live};
 use super::person::{Person, WLCG_GROUPS};
 use super::profile::Profile;
+use super::roles::Roles;
 use crate::grant::LiveGrant;
 use crate::keys::{IdTokenSigner, KeyCache, NoKey, SignError};
 use crate::realm::Realms;
@@ -84,6 +85,8 @@ pub fn userinfo(
         out.insert("aud".into(), behind.client.key.1.as_str().into());
     }
     out.extend(told(&person, &scopes, &token.claims));
+    let (profile, own) = (Profile::of_token(&token.claims), [behind.client.key.1.as_str()]);
+    out.extend(Roles::of(read, &realm.key, (&person, profile), own)?.claims(profile, &own));
     Ok(Ok(Userinfo { claims: out, signer }))
 }
 

@@ -1,0 +1,119 @@
+//! Roles of applications in tokens: only those of the token's audience, so that a token stays small and tells an application nothing
+//! of the others.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use raft_store_core::{Abort, Read, Timestamp};
+use serde_json::{Map, Value, json};
+
+use super::claims::AccessClaims;
+use super::person::{Person, REALM_ACCESS, RESOURCE_ACCESS, ROLES, ROLES_OF};
+use super::profile::Profile;
+use crate::app_role::{Catalogues, HeldRole};
+use crate::ids::{ClientId, RealmId};
+
+/// Roles that a person has in some applications.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Roles(Vec<HeldRole>);
+
+/// Whose roles an access token has: those of its audiences, or of its own client if it names none.
+pub(super) fn applications<'a>(audience: &'a [String], client: &'a str) -> Vec<&'a str> {
+    if audience.is_empty() { vec![client] } else { audience.iter().map(String::as_str).collect() }
+}
+
+impl Roles {
+    /// Reads those of these applications. A token that may speak of some of the person's groups only has none.
+    pub(super) fn of<'a>(
+        read: &impl Read,
+        realm: &RealmId,
+        (person, profile): (&Person, Profile),
+        applications: impl IntoIterator<Item = &'a str>,
+    ) -> Result<Self, Abort> {
+        let (mut catalogues, mut wanted) = (Catalogues::new(read, realm), Vec::new());
+        let clients = applications.into_iter().filter(|id| ClientId::parse(id).is_ok());
+        for application in clients.chain((profile == Profile::Kc).then_some("")) {
+            if !catalogues.of(application)?.roles.is_empty() {
+                wanted.push(application);
+            }
+        }
+        if wanted.is_empty() || person.is_limited() {
+            return Ok(Self::default());
+        }
+        Ok(Self(catalogues.held_by(person.id(), &|application| wanted.contains(&application))?))
+    }
+
+    /// Seconds until the first of them is gone, in whichever way the person has it; at least one.
+    pub(super) fn seconds_left(&self, now: Timestamp) -> u32 {
+        let end = |held: &HeldRole| if held.ends_ms == 0 { u64::MAX } else { held.ends_ms };
+        let ends = self.0.chunk_by(|one, other| one.role == other.role).filter_map(|ways| ways.iter().map(end).max());
+        let left = Timestamp(ends.min().unwrap_or(u64::MAX)).seconds().saturating_sub(now.seconds());
+        u32::try_from(left).unwrap_or(u32::MAX).max(1)
+    }
+
+    /// Their names with their applications.
+    pub(super) fn names(&self) -> BTreeSet<String> {
+        self.0.iter().map(|held| held.role.to_string()).collect()
+    }
+
+    /// The claims of a token for these applications; none if the person has no role there.
+    pub(super) fn claims(&self, profile: Profile, applications: &[&str]) -> Map<String, Value> {
+        let mut by_application: BTreeMap<&str, BTreeSet<&str>> = BTreeMap::new();
+        for HeldRole { role, .. } in &self.0 {
+            by_application.entry(role.application()).or_default().insert(role.name());
+        }
+        let (of_realm, mut out) = (by_application.remove(""), Map::new());
+        by_application.retain(|application, _| applications.contains(application));
+        if profile == Profile::Kc {
+            out.extend(of_realm.map(|names| (REALM_ACCESS.to_owned(), json!({ ROLES: names }))));
+            if !by_application.is_empty() {
+                let each = by_application.into_iter().map(|(id, names)| (id.to_owned(), json!({ ROLES: names })));
+                out.insert(RESOURCE_ACCESS.to_owned(), each.collect::<Map<_, _>>().into());
+            }
+        } else if !by_application.is_empty() {
+            // In a token for several, one application's `admin` must not pass for another's.
+            let name =
+                |id: &str, name: &str| if applications.len() == 1 { name.to_owned() } else { format!("{id}/{name}") };
+            let names = by_application.iter().flat_map(|(id, names)| names.iter().map(|one| name(id, one)));
+            out.insert(ROLES.to_owned(), names.collect());
+            out.insert(ROLES_OF.to_owned(), by_application.into_keys().collect());
+        }
+        out
+    }
+}
+
+/// The claims about roles that an access token has, without the roles that its person has lost since.
+pub(super) fn still_held(
+    read: &impl Read,
+    realm: &RealmId,
+    person: &Person,
+    claims: &AccessClaims,
+) -> Result<Map<String, Value>, Abort> {
+    if ![ROLES_OF, REALM_ACCESS, RESOURCE_ACCESS].iter().any(|claim| claims.rest.contains_key(*claim)) {
+        return Ok(Map::new());
+    }
+    let profile = Profile::of_token(claims);
+    let mut applications = applications(claims.aud.as_ref().map_or(&[], |aud| aud.values()), &claims.client_id);
+    // Some profiles write an audience of their own into a token for which none was asked.
+    if matches!(applications.as_slice(), [one] if *one == claims.iss || *one == super::WLCG_ANY_AUDIENCE) {
+        applications = vec![&claims.client_id];
+    }
+    let mut now =
+        Roles::of(read, realm, (person, profile), applications.iter().copied())?.claims(profile, &applications);
+    keep_common(&mut now, &claims.rest);
+    Ok(now)
+}
+
+/// Leaves in `now` what `then` has as well.
+fn keep_common(now: &mut Map<String, Value>, then: &Map<String, Value>) {
+    now.retain(|name, value| match (value, then.get(name)) {
+        (Value::Array(now), Some(Value::Array(then))) => {
+            now.retain(|one| then.contains(one));
+            !now.is_empty()
+        }
+        (Value::Object(now), Some(Value::Object(then))) => {
+            keep_common(now, then);
+            !now.is_empty()
+        }
+        _ => false,
+    });
+}

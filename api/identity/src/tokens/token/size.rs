@@ -1,0 +1,56 @@
+//! How long a token would be, and which roles it would have.
+
+use raft_store_core::{Abort, Read, Stored};
+
+use super::decide::{Subject, Terms, UserSubject, decide_on};
+use super::explain::{Preview, preview};
+use super::issue;
+use super::jti::{GrantId, Jti};
+use crate::audience::Audience;
+use crate::realm::Realms;
+use crate::session::Amr;
+
+/// From this length on a token leaves little room in the 8 KiB that many proxies allow a header.
+pub const LARGE_TOKEN_BYTES: usize = 4096;
+/// The header and a signature of RSA with 2048 bits, encoded.
+const AROUND_CLAIMS: usize = 420;
+
+/// See the module's documentation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Foreseen {
+    /// Roles of applications, as `wiki/editor`; also those that only the ID token has.
+    pub roles: Vec<String>,
+    /// About how long the access token is.
+    pub bytes: usize,
+}
+
+/// Looks at the token that a person would get; `None`: there would be none, or it is about no person.
+///
+/// # Errors
+/// When storage fails.
+pub fn foresee(
+    read: &impl Read,
+    realm: &Stored<Realms>,
+    ask: &Preview<'_>,
+    audience: &Audience,
+) -> Result<Option<Foreseen>, Abort> {
+    let (Some(user), Ok(scopes)) = (ask.user, preview(read, realm, ask)?) else { return Ok(None) };
+    let (grant, amr) = (GrantId([0; 16]), vec![Amr::Password, Amr::OneTimePassword]);
+    let subject = Subject::User(UserSubject { user, grant, auth_time_ms: read.now().0, amr, groups: None });
+    let (client, method) = (ask.client, ask.client.row.auth_method()?);
+    let terms = Terms {
+        client,
+        method,
+        subject: &subject,
+        grant: ask.grant,
+        scopes: Some(&scopes),
+        audience,
+        expires_in: None,
+    };
+    let Ok(permit) = decide_on(read, realm, &terms)? else { return Ok(None) };
+    let jti = Jti { revision: permit.revision, grant: Some(grant), random: [0; 16] };
+    Ok(issue::claims(&permit, &jti).ok().map(|(_, claims)| Foreseen {
+        roles: permit.roles.names().into_iter().collect(),
+        bytes: claims.len().div_ceil(3) * 4 + AROUND_CLAIMS,
+    }))
+}
