@@ -107,6 +107,9 @@ fn fresh_id(seed: &[u8; 16], full_name: &str) -> GroupId {
 
 /// Puts somebody new into the manager's default groups. These memberships are the realm's own from then on.
 pub(crate) fn join_defaults(tx: &mut Tx<'_>, source: &Source, user: UserId, by: &Caller) -> Result<(), Abort> {
+    if let Some(organisation) = woad_identity::organisation::by_manager(tx, &source.realm, &source.id)? {
+        let _ = group::add_member(tx, &source.realm, user, organisation.key.1, None, Provenance::Provisioning, by)?;
+    }
     for name in source.text(idm::DEFAULT_GROUPS).lines() {
         if let Some(group) = lookup::by_full_name(tx, &source.realm, name.trim_start_matches('/'))? {
             let _ = group::add_member(tx, &source.realm, user, group.key.1, None, Provenance::Provisioning, by)?;

@@ -3,7 +3,7 @@
 //!
 //! Protocols and pages read by [`see`](crate::access::see) instead; `scripts/arrows.py` watches that they don't use this module.
 
-use raft_store_core::{Abort, Timestamp, Tx};
+use raft_store_core::{Abort, Read, Revision, Timestamp, Tx};
 use serde_json::Value;
 
 use crate::access::{Allowed, Caller};
@@ -11,8 +11,9 @@ use crate::ids::{ManagerId, RealmId};
 
 /// Finding people.
 pub mod user {
-    use raft_store_core::{Abort, Read};
+    use raft_store_core::{Abort, Read, Stored};
 
+    use crate::obstacle::{self, Way};
     pub use crate::people::user::administrators::active as active_administrators;
     pub use crate::people::user::full_name::called_alike;
     pub use crate::people::user::lookup::{
@@ -21,8 +22,16 @@ pub mod user {
     pub use crate::people::user::managed::{forget_password, of_manager, set_managed};
     pub use crate::people::user::prove_address::prove_address;
     pub use crate::signing_in::signin::last_login::last_login;
-    use crate::user::{CertificateIdentity, LinkedIdentity};
+    use crate::user::{CertificateIdentity, LinkedIdentity, Users};
     use crate::{RealmId, UserId};
+
+    /// Whether somebody's tokens would count now: they are neither suspended nor ended, and their provider vouches for them.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn may_act(read: &impl Read, person: &Stored<Users>) -> Result<bool, Abort> {
+        Ok(obstacle::before_what_is_there(read, person, Way::AccessToken)?.is_none())
+    }
 
     /// Whether somebody has a password.
     ///
@@ -55,6 +64,65 @@ pub mod group {
         by_full_name, chain, full_name, get, groups_of, list, managed_by, managers, members, memberships_of, subgroups,
     };
     pub use crate::people::group::manages::{manages, manages_any};
+}
+
+/// Who has which role of an application.
+pub mod app_role {
+    pub use crate::people::app_role::held::{given_to, of_groups};
+}
+
+/// Finding clients, and what they call people.
+pub mod client {
+    use raft_store_core::{Abort, Read, Stored, View};
+
+    use crate::client::{self, Clients};
+    use crate::token::pairwise;
+    use crate::{ClientId, RealmId, UserId};
+
+    /// One client.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn get(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Option<Stored<Clients>>, Abort> {
+        client::get(read, realm, id)
+    }
+
+    /// At most `limit` clients by id, after `after`; never more than [`client::MAX_PAGE`].
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn list(
+        view: &View<'_>,
+        realm: &RealmId,
+        after: Option<&ClientId>,
+        limit: usize,
+    ) -> Result<Vec<Stored<Clients>>, Abort> {
+        client::list(view, realm, after, limit)
+    }
+
+    /// The `sub` that a client knows a person by.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn subject(read: &impl Read, client: &Stored<Clients>, person: UserId) -> Result<UserId, Abort> {
+        pairwise::subject(read, &client.key.0, &client.row.pairwise_sector, person)
+    }
+
+    /// The person whom a client knows by this `sub`.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn person(read: &impl Read, client: &Stored<Clients>, subject: UserId) -> Result<UserId, Abort> {
+        pairwise::person(read, &client.key.0, &client.row.pairwise_sector, subject)
+    }
+}
+
+/// Whether something was written before the cluster was restored from a backup.
+///
+/// # Errors
+/// When storage fails.
+pub fn is_of_past_life(read: &impl Read, written: Revision) -> Result<bool, Abort> {
+    crate::restore::is_of_past_life(read, written)
 }
 
 /// Who has which role.

@@ -152,6 +152,7 @@ fn bytes_of_each_record() {
         all_scopes: true,
         created_ms: 1,
         modified_ms: 2,
+        ..ScopePolicy::default()
     };
     let revoked = RevokedToken { client_id: "robot".into(), expires_ms: 1, revoked_ms: 2 };
     let realm: Realm = World::new().realm().row;

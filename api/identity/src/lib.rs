@@ -38,15 +38,15 @@ mod testing;
 use raft_store_core::{Abort, TxDecision};
 
 pub use access::{Caller, Who};
-pub use clients::client;
+pub use clients::{client, policy_set};
 pub use domain_error::{Class, DomainError, Refusal};
-pub use history::{audit, figures, outbox, refusal};
+pub use history::{audit, figures, outbox, receiver, refusal};
 pub use ids::{ClientId, GroupId, InvalidId, InvitationId, Kid, ManagerId, RealmId, RequestId, UserId, VoName};
 pub use joining::{
     ending, erasure, group_request, import, imported, invitation, last_use, letter_text, mail_count, mail_mark,
     registration, rules, uses,
 };
-pub use people::{group, idm, obstacle, own_data, role, user, voms};
+pub use people::{app_role, group, idm, obstacle, organisation, own_data, review, role, user, voms};
 pub use realms::{realm, restore, settings};
 pub use signing_in::{backchannel, continuation, csrf, factor, link, logout, password, pending, session, signin};
 pub use tables::{late_indexes, tables};

@@ -14,6 +14,12 @@ pub enum NoStep {
     Refused(DomainError),
 }
 
+impl From<Abort> for NoStep {
+    fn from(abort: Abort) -> Self {
+        Self::Abort(abort)
+    }
+}
+
 /// Why a transaction stops and writes nothing. `E` is the protocol's answer.
 #[derive(Debug)]
 pub enum Stop<E> {

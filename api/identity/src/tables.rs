@@ -6,10 +6,10 @@ use raft_store_core::{Abort, Declared, IndexId, MarkerId, SetId, Table, TableId,
 use crate::erasure::Search;
 use crate::ids::{RealmId, UserId};
 use crate::{
-    audit, authorize, backchannel, client, code, consent, device, ending, erasure, exchange, factor, federation,
-    figures, group, group_request, idm, imported, invitation, keys, last_use, letter_text, link, mail_count, outbox,
-    password, pending, policy, realm, realm_scope, refresh, refusal, registration, restore, role, rules, saml, session,
-    settings, signin, token, user, voms,
+    app_role, audit, authorize, backchannel, client, code, consent, device, ending, erasure, exchange, factor,
+    federation, figures, group, group_request, idm, imported, invitation, keys, last_use, letter_text, link,
+    mail_count, organisation, outbox, password, pending, policy, policy_set, realm, realm_scope, receiver, refresh,
+    refusal, registration, restore, review, role, rules, saml, session, settings, signin, token, user, voms,
 };
 
 /// What a table holds of people, and what becomes of it when one of them is deleted.
@@ -149,6 +149,23 @@ tables! {
     170 SAML_ENTITIES: client::saml::SamlEntities => Nobody,
     171 SAML_KEYS: saml::SamlKeys => Nobody,
     172 FEDERATION_KEYS: federation::FederationKeys => Nobody,
+    173 ROLE_CATALOGUES: app_role::RoleCatalogues => Nobody,
+    174 ROLE_ASSIGNMENTS: app_role::Assignments => Removed(1, app_role::purge),
+    // For a week, with who proposed it.
+    175 ROLE_PROPOSALS: app_role::Proposals => Passing,
+    176 POLICY_SETS: policy_set::PolicySets => Nobody,
+    177 POLICY_VERSIONS: policy_set::PolicyVersions => Nobody,
+    // A policy may name somebody by their id, which leads to nobody then.
+    178 POLICY_FILES: policy_set::PolicyFiles => Stays,
+    179 RECEIVERS: receiver::Receivers => Nobody,
+    180 RECEIVER_BOOKMARKS: receiver::Bookmarks => Nobody,
+    // Their id and what the service said if it refused them, until it has deleted the person, too.
+    181 SENT_PEOPLE: receiver::SentPeople => Stays,
+    182 REVIEWS: review::Reviews => Nobody,
+    // Ids alone: the proof that access was reviewed.
+    183 REVIEW_ITEMS: review::ReviewItems => Stays,
+    184 ORGANISATIONS: organisation::Organisations => Nobody,
+    185 CLIENT_FIGURES: figures::ClientFigures => Nobody,
 }
 
 /// Indexes that came to tables with records.
@@ -200,6 +217,8 @@ pub(crate) const CLIENTS_WITH_HOME_PAGE: IndexId = IndexId(171);
 pub(crate) const ERASED_BY_MARK: IndexId = IndexId(164);
 pub(crate) const ERASURES_UNDER_WAY: IndexId = IndexId(165);
 pub(crate) const LOGOUTS_DUE: IndexId = IndexId(172);
+pub(crate) const ORGANISATION_BY_DOMAIN: IndexId = IndexId(173);
+pub(crate) const ORGANISATION_BY_MANAGER: IndexId = IndexId(174);
 
 pub(crate) const ALL_REALMS: SetId = SetId(100);
 pub(crate) const REALM_SETTINGS: SetId = SetId(101);
@@ -236,6 +255,10 @@ pub(crate) const ERASED_WITH_MARK: SetId = SetId(154);
 pub(crate) const ERASED_OF_REALM: SetId = SetId(155);
 pub(crate) const MANAGERS_OF_REALM: SetId = SetId(163);
 pub(crate) const KEYS_OF_MANAGER: SetId = SetId(164);
+pub(crate) const ASSIGNMENTS_OF_HOLDER: SetId = SetId(165);
+pub(crate) const ASSIGNMENTS_OF_GROUPS: SetId = SetId(166);
+pub(crate) const RECEIVERS_OF_REALM: SetId = SetId(167);
+pub(crate) const ORGANISATIONS_OF_REALM: SetId = SetId(168);
 
 pub(crate) const REALM_NOT_BEFORE: MarkerId = MarkerId(100);
 pub(crate) const CLIENT_NOT_BEFORE: MarkerId = MarkerId(101);

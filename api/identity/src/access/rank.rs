@@ -1,11 +1,14 @@
 //! Nobody gets more rights than they have by a detour: somebody's password, a client, a group that has a role.
 
+use std::collections::BTreeSet;
+
 use raft_store_core::{Abort, Denied, Read};
 
 use super::caller::Caller;
 use super::right::Right;
 use super::standing::Standing;
 use super::{Allowed, may};
+use crate::app_role::{self, RoleName};
 use crate::client::{self, Client, registration};
 use crate::group;
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
@@ -72,8 +75,26 @@ impl Standing {
         if self.is_plainly_administrator() {
             return Ok(true);
         }
+        if let Whose::Groups(groups) = whose
+            && !self.may_give(read, realm, &app_role::held::of_groups(read, realm, groups)?)?
+        {
+            return Ok(false);
+        }
         let theirs = whose.roles(read, realm)?;
         Ok(theirs.is_empty() || self.covers(read, realm, &theirs)?)
+    }
+
+    /// Whether the caller may give and take these roles of applications: administrators may, and who has them without an end.
+    fn may_give(&self, read: &impl Read, realm: &RealmId, roles: &BTreeSet<RoleName>) -> Result<bool, Abort> {
+        if roles.is_empty() || self.covers(read, realm, &[Role::Administrator])? {
+            return Ok(true);
+        }
+        match self {
+            Self::Session(user) | Self::OfPerson { user, .. } => {
+                app_role::held::has_for_ever(read, realm, user.key.1, roles)
+            }
+            Self::Operator | Self::OfClient(_) | Self::OfManager | Self::None => Ok(false),
+        }
     }
 }
 
@@ -98,6 +119,8 @@ fn of_person(read: &impl Read, realm: &RealmId, id: UserId) -> Result<Vec<Role>,
     let mut roles: Vec<Role> = role::in_record(&user.row).collect();
     roles.extend(group::managed_by(read, realm, id)?.into_iter().map(Role::Manager));
     roles.extend(role::ever_given(read, realm, id)?);
+    // What took two administrators to give is not to be had by a new password from the help desk.
+    roles.extend(app_role::held::has_approved(read, realm, id)?.then_some(Role::Administrator));
     for owned in registration::clients_of(read, realm, id)? {
         if let Some(client) = client::get(read, realm, &owned)? {
             roles.extend(Role::of_client_with_all(&client.row.scopes()?));

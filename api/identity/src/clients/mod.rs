@@ -1,3 +1,4 @@
 //! The applications and services that ask for tokens.
 
 pub mod client;
+pub mod policy_set;

@@ -5,4 +5,5 @@ pub mod audit;
 pub(crate) mod event;
 pub mod figures;
 pub mod outbox;
+pub mod receiver;
 pub mod refusal;

@@ -1,6 +1,6 @@
 //! Changing, disabling and deleting a client, and giving it a new secret.
 
-use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
+use raft_store_core::{Abort, Read, Stored, Table as _, Tx, TxDecision};
 use serde_json::{Value, json};
 
 use super::object::object;
@@ -9,11 +9,12 @@ use super::record::{Client, ClientNotBefore, Clients};
 use super::secret::{self, ClientSecret};
 use super::{put, registration};
 use crate::access::{self, Caller, Whose};
+use crate::app_role::RoleCatalogues;
 use crate::domain_error::{Class, Refusal};
 use crate::ending;
 use crate::ids::{ClientId, RealmId};
 use crate::realm::Realms;
-use crate::{Decided, refuse};
+use crate::{Decided, policy_set, refuse};
 
 /// There is no such client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -183,6 +184,11 @@ pub(crate) fn drop_client(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId) -> Re
     let _ = super::saml::follow(tx, (realm, id), [Some(&old.row), None])?;
     tx.touch::<ClientNotBefore>(&at);
     registration::forget(tx, realm, id)?;
+    // A later client of this id must inherit neither roles nor policies.
+    policy_set::forget(tx, realm, id)?;
+    if tx.level() >= RoleCatalogues::SINCE {
+        tx.delete::<RoleCatalogues>(&(realm.clone(), id.to_string()))?;
+    }
     ending::forget(tx, realm, ending::Whose::Client(id.clone()))?;
     Ok(true)
 }

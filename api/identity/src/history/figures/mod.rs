@@ -3,10 +3,12 @@
 //! Each node counts in memory ([`Figures`]), and adds that to its own record of the day every few minutes. So no token writes anything,
 //! and no node waits for another. What was counted since is lost when a node ends. The records hold numbers alone, nothing of people.
 
+mod by_client;
 mod count;
 mod fortnight;
 mod record;
 
+pub use by_client::{ByClient, ClientCount, ClientFigure, ClientFigures, write_by_client};
 pub use count::{Counted, Figures};
 pub use fortnight::{Course, Fortnight, fortnight};
 pub use record::{DailyFigure, DailyFigures, pause, write};

@@ -10,7 +10,7 @@ use crate::ids::RealmId;
 use crate::tables;
 
 /// How long figures are kept: a year, and the days with which it is compared.
-const KEPT_MS: u64 = 400 * DAY_MS;
+pub(super) const KEPT_MS: u64 = 400 * DAY_MS;
 /// How long a node counts before it writes: what a crash loses.
 const EVERY: Duration = Duration::from_secs(5 * 60);
 

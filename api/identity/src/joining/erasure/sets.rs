@@ -4,6 +4,7 @@ use raft_store_core::{Abort, Stored, Tx, View};
 
 use super::names::Names;
 use super::record::ErasedPeople;
+use crate::app_role::AssignmentsOfHolder;
 use crate::client::registration::ClientsOfOwner;
 use crate::consent::ConsentsOfUser;
 use crate::group::{GroupsManagedBy, GroupsOfUser};
@@ -37,6 +38,7 @@ pub(super) fn forget(tx: &mut Tx<'_>, erased: &Stored<ErasedPeople>, names: &Nam
     tx.forget_set::<ClientsOfOwner>(&of)?;
     tx.forget_set::<HeldDatesOfUser>(&of)?;
     tx.forget_set::<RolesOfHolder>(&(realm.clone(), Holder::Person(names.id)))?;
+    tx.forget_set::<AssignmentsOfHolder>(&(realm.clone(), Holder::Person(names.id)))?;
     tx.forget_set::<GroupRequestsOfPerson>(&of)?;
     tx.forget_set::<RequestsOfAccount>(&of)?;
     for part in 0..PARTS {

@@ -8,7 +8,7 @@ use super::record::{GroupManagers, Groups, ManagersOfGroup, MembersOfGroup, Subg
 use crate::access::{self, Caller, Right, Whose};
 use crate::domain_error::{Class, Refusal};
 use crate::ids::{GroupId, RealmId};
-use crate::{Decided, refuse, role, user};
+use crate::{Decided, app_role, organisation, refuse, role, user};
 
 /// Membership rows that are searched for a user who is not being deleted: each is one of the 1024 guards that a
 /// transaction may hold. A group with more rows counts as not empty. The job that deletes users soon removes theirs.
@@ -50,6 +50,8 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: GroupId, caller: &Caller) ->
         tx.delete::<GroupManagers>(&manager.key)?;
     }
     role::forget_group(tx, realm, id)?;
+    app_role::forget_group(tx, realm, id)?;
+    organisation::forget_group(tx, realm, id, caller)?;
     tx.delete::<Groups>(&at)?;
     allowed.record(tx, "group.delete", &id.to_string(), json!({ "name": stored.row.name }))?;
     Ok(TxDecision::Commit(Ok(())))

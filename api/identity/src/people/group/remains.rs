@@ -9,7 +9,7 @@ use super::record::{GroupManagers, Groups, ManagersOfGroup, MembersOfGroup, Memb
 use crate::access::{self, Caller, Right, Whose};
 use crate::ids::{GroupId, RealmId};
 use crate::user::Purge;
-use crate::{Decided, refuse, role, tables};
+use crate::{Decided, app_role, organisation, refuse, role, tables};
 
 /// Memberships that one step removes: each is four mutations of the 1024 that a transaction may hold.
 const STEP: usize = 100;
@@ -56,6 +56,8 @@ pub fn delete_with_members(
         tx.delete::<GroupManagers>(&manager.key)?;
     }
     role::forget_group(tx, realm, id)?;
+    app_role::forget_group(tx, realm, id)?;
+    organisation::forget_group(tx, realm, id, caller)?;
     tx.delete::<Groups>(&at)?;
     if !tx.all::<MembersOfGroup>(&at)?.is_empty() {
         // Cannot fail with `Taken`: the table has no unique index.

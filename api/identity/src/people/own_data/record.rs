@@ -4,6 +4,7 @@ use raft_store_core::{Abort, Read, Set, Stored, TableId, View};
 use serde_json::{Value, json};
 
 use super::shown::{Shown, moment, object};
+use crate::app_role::AssignmentsOfHolder;
 use crate::client::registration::ClientsOfOwner;
 use crate::consent::ConsentsOfUser;
 use crate::ending::{Cause, Endings, Stage, Whose};
@@ -44,6 +45,11 @@ pub(super) const SHOWN: &[(TableId, &str, Look)] = &[
     (tables::GIVEN_ROLES, "roles", |view, person| {
         let holder = Holder::Person(person.key.1);
         all::<RolesOfHolder>(view, &(person.key.0.clone(), holder), |one| {
+            Ok(Facts(vec![("role", json!(one.key.2.to_string()))]).chain(&one.row))
+        })
+    }),
+    (tables::ROLE_ASSIGNMENTS, "roles_in_applications", |view, person| {
+        all::<AssignmentsOfHolder>(view, &(person.key.0.clone(), Holder::Person(person.key.1)), |one| {
             Ok(Facts(vec![("role", json!(one.key.2.to_string()))]).chain(&one.row))
         })
     }),

@@ -5,6 +5,7 @@ use serde_json::{Map, Value, json};
 use time::OffsetDateTime;
 use time::format_description::well_known::Rfc3339;
 
+use crate::app_role::Assignment;
 use crate::client::registration::ClientOwner;
 use crate::consent::{Approval, Consent, Exchange};
 use crate::factor::{App, Factors, Passkey};
@@ -190,9 +191,10 @@ shown! {
     Consent { approvals, exchange, }
     Approval { redirect_uri, scope, expires_ms, given_ms, for_everybody, }
     Exchange { scope, since_ms, until_ms, - born_revision }
-    ScopePolicy { description, scopes, all_scopes, created_ms, modified_ms, - rule matching account group }
+    ScopePolicy { description, attribute_name, attribute_value, scopes, all_scopes, created_ms, modified_ms, - rule matching account group }
     HeldEndDate { end_ms, held_ms, }
     GivenRole { since_ms, ends_ms, }
+    Assignment { since_ms, starts_ms, ends_ms, - born }
     ClientOwner { since_ms, }
     GivenValue { field, value, }
     RegistrationRequest {

@@ -140,7 +140,7 @@ impl Holder {
     /// The number of all people in keys.
     pub(super) const PERSON: u8 = 1;
     /// The number of all groups in keys.
-    pub(super) const GROUP: u8 = 2;
+    pub(crate) const GROUP: u8 = 2;
 }
 
 impl fmt::Display for Holder {

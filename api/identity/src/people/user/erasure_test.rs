@@ -38,6 +38,8 @@ const GROUP: GroupId = GroupId([7; 16]);
 
 /// A record in each table that holds something of a person for longer.
 pub(crate) fn put_all(tx: &mut Tx<'_>, of: UserId, other: UserId) {
+    let editor = (vo(), crate::role::Holder::Person(of), crate::app_role::RoleName::stored("", "editor"));
+    tx.put::<crate::app_role::Assignments>(editor, crate::app_role::Assignment::default()).unwrap().unwrap();
     let (user, realm) = (of.0.to_vec(), vo);
     let hash = password::hash(HashParams { memory_kib: 8, passes: 1, lanes: 1 }, [4; 16], "tea-pot at 5").unwrap();
     password::put(tx, &vo(), of, &hash, 0).unwrap();

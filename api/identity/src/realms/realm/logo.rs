@@ -71,7 +71,11 @@ pub(super) fn set(tx: &mut Tx<'_>, realm: &RealmId, png: &[u8]) -> Result<Result
     Ok(Ok(true))
 }
 
-fn check(png: &[u8]) -> Result<(), LogoFault> {
+/// Whether a picture can be a logo.
+///
+/// # Errors
+/// See [`LogoFault`].
+pub fn check(png: &[u8]) -> Result<(), LogoFault> {
     if png.len() > MAX_LOGO_BYTES {
         return Err(LogoFault::TooLarge);
     }

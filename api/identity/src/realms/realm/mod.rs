@@ -30,7 +30,7 @@ pub use create::{CreateRealmError, MAX_HOSTS, NewRealm, create};
 pub use editable_fields::{EditableField, EditableFields, InvalidEditable};
 pub use host::{HostName, InvalidHost};
 pub use issuer::{InvalidIssuer, Issuer};
-pub use logo::{Logo, LogoFault, Logos, MAX_LOGO_BYTES, MAX_LOGO_SIDE, logo};
+pub use logo::{Logo, LogoFault, Logos, MAX_LOGO_BYTES, MAX_LOGO_SIDE, check as check_logo, logo};
 pub use profile_fields::{InvalidFields, Need, ProfileField, ProfileFields};
 pub use record::{AllRealms, Realm, RealmByHost, RealmByIssuer, RealmNotBefore, RealmSettings, Realms};
 pub use registrants::Registrants;

@@ -10,6 +10,7 @@ use super::compare::{Loss, losses};
 use super::kind::{self, Kind};
 use super::repeat::left;
 use super::withdrawal::{Object, Withdrawal, Withdrawals};
+use crate::app_role::Assignments;
 use crate::event::{Actor, Said};
 use crate::group::GroupManagers;
 use crate::ids::{ClientId, RealmId, UserId};
@@ -63,6 +64,15 @@ pub fn withdrawals<'e>(
     collector.finish()
 }
 
+/// Whether an event about a role matters, which has this end at the point; `None`: it is not held then.
+const fn role_matters(one: &mut Withdrawal, ends_ms: Option<u64>) -> bool {
+    let Some(ends_ms) = ends_ms else { return one.gives_back };
+    // A grant takes something away if the role would have lasted longer.
+    let end = if ends_ms == 0 { u64::MAX } else { ends_ms };
+    one.gives_back = one.gives_back && one.end_ms >= end;
+    true
+}
+
 impl<'a> Collector<'a> {
     /// See [`withdrawals`], for events that come piece by piece.
     #[must_use]
@@ -113,7 +123,7 @@ impl<'a> Collector<'a> {
                 let end = body.changes.get("end_time_ms").and_then(Value::as_u64);
                 one.end_ms = end.map_or(u64::MAX, |end| end.max(1));
             }
-            if matches!(kind, Kind::Role | Kind::GroupRole) {
+            if matches!(kind, Kind::Role | Kind::GroupRole | Kind::AppRole | Kind::GroupAppRole) {
                 // Zero: it was given for ever, or taken.
                 let end = body.changes.get("ends_ms").and_then(Value::as_u64).unwrap_or_default();
                 one.end_ms = if gives_back && end == 0 { u64::MAX } else { end };
@@ -167,13 +177,13 @@ impl<'a> Collector<'a> {
                     && last.get::<RevokedTokens>(&(realm.clone(), jti.clone()))?.is_some()
             }
             Object::Role(of) => {
-                let Some(held) = past.get::<GivenRoles>(&(realm.clone(), of.0, of.1))? else {
-                    return Ok(one.gives_back);
-                };
-                // A grant takes something away if the role would have lasted longer.
-                let end = if held.row.ends_ms == 0 { u64::MAX } else { held.row.ends_ms };
-                one.gives_back = one.gives_back && one.end_ms >= end;
-                true
+                let ends_ms = past.get::<GivenRoles>(&(realm.clone(), of.0, of.1))?.map(|held| held.row.ends_ms);
+                role_matters(one, ends_ms)
+            }
+            Object::AppRole(of) => {
+                let ends_ms =
+                    past.get::<Assignments>(&(realm.clone(), of.0, of.1.clone()))?.map(|held| held.row.ends_ms);
+                role_matters(one, ends_ms)
             }
             Object::Member(of) => !left(past, last, realm, of)?.is_empty(),
             Object::Manager(of) => one.gives_back || past.get::<GroupManagers>(&(realm.clone(), of.0, of.1))?.is_some(),

@@ -7,6 +7,7 @@ use raft_store_core::{Abort, Key, Read as _, Stored, Table, View};
 use super::kind::Kind;
 use super::repeat::lost_identity;
 use super::withdrawal::Object;
+use crate::app_role::Assignments;
 use crate::client::{Client, ClientNotBefore, Clients};
 use crate::consent::Consents;
 use crate::group::{GroupManagers, Groups, MembersOfGroup, Memberships};
@@ -113,7 +114,7 @@ pub(super) fn losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Resul
         }
         Ok(())
     })?;
-    let mut with_role = BTreeSet::new();
+    let mut with_role = app_roles_lost(past, last, realm, &mut found)?;
     each::<GivenRoles>(past, realm, |Stored { key: (realm, holder, role), row: before, .. }| {
         let kind = match holder {
             Holder::Person(_) => Kind::Role,
@@ -155,6 +156,34 @@ pub(super) fn losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Resul
         Ok(())
     })?;
     Ok(found)
+}
+
+/// Adds the roles of applications that were taken, or end earlier. Answers with the groups that have one.
+fn app_roles_lost(
+    past: &View<'_>,
+    last: &View<'_>,
+    realm: &RealmId,
+    found: &mut Vec<Loss>,
+) -> Result<BTreeSet<GroupId>, Abort> {
+    let mut groups = BTreeSet::new();
+    each::<Assignments>(past, realm, |Stored { key, row: before, .. }| {
+        let kind = match key.1 {
+            Holder::Person(_) => Kind::AppRole,
+            Holder::Group(group) => {
+                groups.insert(group);
+                Kind::GroupAppRole
+            }
+        };
+        let now = last.get::<Assignments>(&key)?.map(|now| now.row.ends_ms);
+        if now.is_none_or(|end| end != 0 && (before.ends_ms == 0 || end < before.ends_ms)) {
+            found.push(Loss {
+                end_ms: now.unwrap_or_default(),
+                ..loss(kind, Object::AppRole(Box::new((key.1, key.2))))
+            });
+        }
+        Ok(())
+    })?;
+    Ok(groups)
 }
 
 /// Who is in a group no more, though the group, the person and their time there last.

@@ -100,6 +100,36 @@ fn a_role_that_was_given_an_earlier_end_does_not_come_back_for_longer() {
     }
 }
 
+#[test]
+fn a_role_of_an_application_that_was_withdrawn_does_not_come_back() {
+    use raft_store_core::Read as _;
+
+    use crate::app_role::{Assignment, Assignments, RoleName};
+    let at = (vo(), Holder::Person(ANNA), RoleName::stored("", "staff"));
+    let has = |world: &World| world.store.look(|view| view.get::<Assignments>(&at)).unwrap().is_some();
+    let last = world();
+    person(&last, ANNA, "anna", None);
+    let given = last.store.run(|tx| Ok(TxDecision::Commit(tx.put::<Assignments>(at.clone(), Assignment::default())?)));
+    given.unwrap().unwrap();
+    let past = point(&last);
+    let withdrawn = last.store.run(|tx| {
+        let changes = serde_json::json!({ "role": "staff" });
+        crate::domain::record(
+            tx,
+            &crate::domain::proven(&vo(), &root()),
+            "user.withdraw_app_role",
+            &ANNA.to_string(),
+            changes,
+        )?;
+        tx.delete::<Assignments>(&at).map(TxDecision::Commit)
+    });
+    assert!(withdrawn.unwrap());
+    let new = begin(&past, 1);
+    assert!(has(&new));
+    repeat_all(&new, &last, &found(&past, &last));
+    assert!(!has(&new));
+}
+
 /// Whoever is taken out of a group loses its role. All other memberships are data.
 #[test]
 fn who_was_taken_out_of_a_group_with_a_role_or_manages_it_no_more_does_not_return() {

@@ -55,6 +55,10 @@ kinds! {
     Role "role" "roles taken from people, or given an earlier end",
     /// A role was taken from a group.
     GroupRole "group-role" "roles taken from groups, or given an earlier end",
+    /// A role of an application was taken from a person.
+    AppRole "app-role" "roles of applications taken from people, or given an earlier end",
+    /// The same from a group.
+    GroupAppRole "group-app-role" "roles of applications taken from groups, or given an earlier end",
     /// A person was taken out of a group that has a role.
     Member "member" "people taken out of groups that have a role",
     /// A person ceased to manage a group.
@@ -126,6 +130,10 @@ use Effect::{GivesBack, Neither, Repeats, Takes};
 /// Every event of this crate. Groups, policies and settings count as data, and so do members of groups without a role: they return
 /// as they were at the point, because that is what a restore is for. Sessions end anyway.
 const EVENTS: &[(&str, Effect)] = &[
+    ("app_role.define", Neither),
+    ("app_role.delete", Neither),
+    ("app_role.propose", Neither),
+    ("app_role.turn_down", Neither),
     ("audit.erase", Takes(&[Kind::ErasedEvent])),
     ("audit.retain", Neither),
     ("backup.drill", Neither),
@@ -161,11 +169,13 @@ const EVENTS: &[(&str, Effect)] = &[
     ("exchange_policy.delete", Neither),
     ("group.create", Neither),
     ("group.delete", Neither),
+    ("group.grant_app_role", GivesBack(&[Kind::GroupAppRole])),
     ("group.grant_role", GivesBack(&[Kind::GroupRole])),
     ("group.move", Neither),
     ("group.remove_manager", Takes(&[Kind::Manager])),
     ("group.remove_member", Takes(&[Kind::Member])),
     ("group.update", Neither),
+    ("group.withdraw_app_role", Takes(&[Kind::GroupAppRole])),
     ("group.withdraw_role", Takes(&[Kind::GroupRole])),
     ("group_request.approve", Neither),
     ("group_request.create", Neither),
@@ -205,9 +215,16 @@ const EVENTS: &[(&str, Effect)] = &[
     ("message.drop", Neither),
     ("message.retry", Neither),
     ("message.test", Neither),
+    ("organisation.delete", Neither),
+    ("organisation.set", Neither),
+    ("policy_set.save", Neither),
     ("realm.create", Neither),
     ("realm.end_tokens", Takes(&[Kind::RealmTokens])),
     ("realm.update", Neither),
+    ("receiver.delete", Neither),
+    ("receiver.set", Neither),
+    ("receiver.switch_off", Neither),
+    ("receiver.switch_on", Neither),
     ("refresh.reuse", Takes(&[Kind::Grant])),
     ("refresh.revoke", Takes(&[Kind::Grant])),
     ("refused", Neither),
@@ -220,6 +237,9 @@ const EVENTS: &[(&str, Effect)] = &[
     ("restore.repeat", Repeats),
     ("restore.signing_keys", Neither),
     ("restore.vo_signer", Neither),
+    ("review.answer", Neither),
+    ("review.close", Neither),
+    ("review.create", Neither),
     // Who has to sign does so at the next sign-in.
     ("rules.ask_again", Neither),
     ("rules.create", Neither),
@@ -251,6 +271,7 @@ const EVENTS: &[(&str, Effect)] = &[
     ("user.erase", Neither),
     ("user.erased", Neither),
     ("user.end_access", Takes(&[Kind::UserTokens])),
+    ("user.grant_app_role", GivesBack(&[Kind::AppRole])),
     ("user.grant_authority", GivesBack(&[Kind::Administrator, Kind::Reader])),
     ("user.grant_role", GivesBack(&[Kind::Role])),
     ("user.import", Neither),
@@ -268,6 +289,7 @@ const EVENTS: &[(&str, Effect)] = &[
     ("user.unlink_identity", Takes(&[Kind::Identity])),
     ("user.update", Neither),
     ("user.use_recovery_code", Takes(&[Kind::Factors])),
+    ("user.withdraw_app_role", Takes(&[Kind::AppRole])),
     ("user.withdraw_authority", Takes(&[Kind::Administrator, Kind::Reader])),
     ("user.withdraw_role", Takes(&[Kind::Role])),
     ("vo.create", Neither),
@@ -332,7 +354,7 @@ mod tests {
     fn the_table_has_every_event_of_the_domain_and_no_other() {
         let mut code = String::new();
         let records = Regex::new(r"\brecord\(\s*tx\b").unwrap();
-        for crate_of_domain in ["src", "../enrolment/src", "../directory/src"] {
+        for crate_of_domain in ["src", "../enrolment/src", "../directory/src", "../authorisation/src"] {
             recording(&Path::new(env!("CARGO_MANIFEST_DIR")).join(crate_of_domain), &records, &mut code);
         }
         let literal = Regex::new(r#""([a-z_]+\.[a-z_]+|refused)""#).unwrap();

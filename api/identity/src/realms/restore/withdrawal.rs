@@ -11,6 +11,7 @@ use raft_store_core::Timestamp;
 use serde_json::Value;
 
 use super::kind::Kind;
+use crate::app_role::RoleName;
 use crate::ids::{ClientId, GroupId, Kid, UserId};
 use crate::role::{Holder, Role};
 use crate::token::GrantId;
@@ -36,6 +37,8 @@ pub enum Object {
     Event(u64),
     /// A role, and who has it.
     Role(Box<(Holder, Role)>),
+    /// A role of an application, and who has it.
+    AppRole(Box<(Holder, RoleName)>),
     /// A person, and the groups that they were taken out of together.
     Member(Box<(UserId, Vec<GroupId>)>),
     /// A group, and who managed it.
@@ -74,6 +77,14 @@ impl Object {
                 };
                 Self::Role(Box::new((holder, role)))
             }
+            Kind::AppRole | Kind::GroupAppRole => {
+                let role = RoleName::parse(changes.get("role").and_then(Value::as_str)?).ok()?;
+                let holder = match kind {
+                    Kind::AppRole => Holder::Person(user()?),
+                    _ => Holder::Group(GroupId::parse(object).ok()?),
+                };
+                Self::AppRole(Box::new((holder, role)))
+            }
             Kind::Member => {
                 let group = |id: &Value| GroupId::parse(id.as_str()?).ok();
                 let left = changes.get("left")?.as_array()?.iter().map(group).collect::<Option<_>>()?;
@@ -100,6 +111,7 @@ impl fmt::Display for Object {
             Self::Key(kid) => kid.fmt(f),
             Self::Event(number) => number.fmt(f),
             Self::Role(of) => of.0.fmt(f),
+            Self::AppRole(of) => of.0.fmt(f),
             Self::Member(of) => of.0.fmt(f),
             Self::Manager(of) => of.0.fmt(f),
         }

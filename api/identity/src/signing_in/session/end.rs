@@ -42,7 +42,9 @@ fn remove(
     tx.delete::<Sessions>(&session.key)?;
     let own = session.row.sid(&session.key.1);
     backchannel::end(tx, &(session.key.0.clone(), session.row.user()?), |sid| sid == own)?;
-    let changes = json!({"session": SessionId::of(&session.key.1).to_string()});
+    let id = SessionId::of(&session.key.1).to_string();
+    // Clients know a session that has replaced another by the first one's name.
+    let changes = if id == own { json!({"session": id}) } else { json!({"session": id, "sid": own}) };
     allowed.record(tx, what, &session.row.user()?.to_string(), changes)?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -4,7 +4,7 @@ use raft_store_core::{Abort, Read, Tx};
 
 use crate::group::Memberships;
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::role;
+use crate::{app_role, role};
 
 /// Of the groups that a person was taken out of, those that they are in at `read` and no more at `last`, if one of them has a role.
 /// All other memberships are data.
@@ -21,7 +21,9 @@ pub(in crate::realms::restore) fn left(
             gone.push(*group);
         }
     }
-    Ok(if role::are_given_to(read, realm, &gone)? { gone } else { Vec::new() })
+    let has_role =
+        role::are_given_to(read, realm, &gone)? || !app_role::held::of_groups(read, realm, &gone)?.is_empty();
+    Ok(if has_role { gone } else { Vec::new() })
 }
 
 /// Takes the person out of them again.

@@ -11,6 +11,7 @@ use super::kind::Kind;
 use super::signing_keys;
 use super::withdrawal::{Object, Withdrawal};
 use crate::access::Caller;
+use crate::app_role::{Assignment, Assignments};
 use crate::consent::Consents;
 use crate::group::GroupManagers;
 use crate::ids::RealmId;
@@ -53,10 +54,12 @@ pub fn repeat(tx: &mut Tx<'_>, last: &impl Read, withdrawal: &Withdrawal) -> Res
             "author": &*withdrawal.author,
             "at_ms": withdrawal.when.0,
         });
+        let end = (withdrawal.end_ms != 0).then(|| ("ends_ms", json!(withdrawal.end_ms)));
+        let role = |name: String| [("role", json!(name))].into_iter().chain(end).collect();
         let more = match &withdrawal.object {
             Object::Approval(of) => vec![("client", json!(of.1.as_str()))],
-            Object::Role(of) if withdrawal.end_ms == 0 => vec![("role", json!(of.1.to_string()))],
-            Object::Role(of) => vec![("role", json!(of.1.to_string())), ("ends_ms", json!(withdrawal.end_ms))],
+            Object::Role(of) => role(of.1.to_string()),
+            Object::AppRole(of) => role(of.1.to_string()),
             Object::Member(of) => {
                 let left: Vec<String> = of.1.iter().map(ToString::to_string).collect();
                 vec![("user", json!(of.0.to_string())), ("left", json!(left))]
@@ -116,6 +119,17 @@ fn in_realm(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId, withdrawal: &Wit
                 tx.touch::<UserNotBefore>(&(realm.clone(), person));
             }
             Ok(taken)
+        }
+        Object::AppRole(of) => {
+            let (at, ends_ms) = ((realm.clone(), of.0, of.1.clone()), withdrawal.end_ms);
+            if ends_ms <= tx.now().0 {
+                return tx.delete::<Assignments>(&at);
+            }
+            let later = tx.get::<Assignments>(&at)?.filter(|held| held.row.ends_ms == 0 || ends_ms < held.row.ends_ms);
+            let Some(held) = later else { return Ok(false) };
+            // Cannot fail with `Taken`: the table has no unique index.
+            let _ = tx.put::<Assignments>(at, Assignment { ends_ms, ..held.row })?;
+            Ok(true)
         }
         Object::Member(of) => group::leave(tx, last, realm, of),
         Object::Manager(of) => tx.delete::<GroupManagers>(&(realm.clone(), of.0, of.1)),

@@ -1,0 +1,98 @@
+//! The records of an application's Cedar policies. What they mean is in `woad-authorisation`.
+
+use std::collections::BTreeMap;
+
+use raft_store_core::{Abort, Level, Read as _, Table, TableId, Tx};
+
+use crate::ids::{ClientId, RealmId};
+use crate::tables;
+
+/// Versions that are kept, the present one among them.
+pub const KEPT_VERSIONS: u64 = 20;
+
+/// Which version of its policies is in force for an application. Every decision reads it, so it is small.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct PolicySet {
+    /// From 1.
+    #[prost(uint64, tag = "1")]
+    pub version: u64,
+}
+
+/// Policy sets by realm and client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PolicySets;
+
+impl Table for PolicySets {
+    type Key = (RealmId, ClientId);
+    type Row = PolicySet;
+    type Indexes = ();
+    type Sets = ();
+    const ID: TableId = tables::POLICY_SETS;
+    const NAME: &'static str = "policy sets";
+    const SINCE: Level = Level::PEOPLE;
+}
+
+/// A version of a policy set.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct PolicyVersion {
+    /// Its files by name, each with the version that wrote it.
+    #[prost(btree_map = "string, uint64", tag = "1")]
+    pub files: BTreeMap<String, u64>,
+    /// When it was saved, cluster time in ms.
+    #[prost(uint64, tag = "2")]
+    pub at_ms: u64,
+    /// How many policies it has.
+    #[prost(uint64, tag = "3")]
+    pub policies: u64,
+    /// How many test cases.
+    #[prost(uint64, tag = "4")]
+    pub tests: u64,
+}
+
+/// Versions by realm, client and number.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PolicyVersions;
+
+impl Table for PolicyVersions {
+    type Key = (RealmId, ClientId, u64);
+    type Row = PolicyVersion;
+    type Indexes = ();
+    type Sets = ();
+    const ID: TableId = tables::POLICY_VERSIONS;
+    const NAME: &'static str = "versions of policy sets";
+    const SINCE: Level = Level::PEOPLE;
+}
+
+/// A file of policies, a schema, or test cases.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct PolicyFile {
+    /// As it was given.
+    #[prost(string, tag = "1")]
+    pub text: String,
+}
+
+/// Files by realm, client, name, and the version that wrote them. A job removes those that no version names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct PolicyFiles;
+
+impl Table for PolicyFiles {
+    type Key = (RealmId, ClientId, String, u64);
+    type Row = PolicyFile;
+    type Indexes = ();
+    type Sets = ();
+    const ID: TableId = tables::POLICY_FILES;
+    const NAME: &'static str = "files of policy sets";
+    const SINCE: Level = Level::PEOPLE;
+}
+
+/// Removes a client's policy set with all its versions; says whether it had one.
+pub(crate) fn forget(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId) -> Result<bool, Abort> {
+    if tx.level() < PolicySets::SINCE {
+        return Ok(false);
+    }
+    let Some(set) = tx.get::<PolicySets>(&(realm.clone(), client.clone()))? else { return Ok(false) };
+    for version in (1..=set.row.version).rev().take_while(|version| version + KEPT_VERSIONS > set.row.version) {
+        tx.delete::<PolicyVersions>(&(realm.clone(), client.clone(), version))?;
+    }
+    tx.delete::<PolicySets>(&set.key)
+}
