@@ -1,0 +1,216 @@
+//! What a SCIM service is to have of each person. It gets them as they are now, whatever the event was.
+//!
+//! Whom it has, or may have, is noted before they are sent. So whoever leaves the selection is switched off there, and a service to
+//! which nobody was ever assigned gets no request.
+
+use aws_lc_rs::digest::{SHA256, digest};
+use raft_store_core::{Abort, Read, Stored, Tx, TxDecision, View};
+use serde_json::{Value, json};
+use woad_identity::app_role::Catalogues;
+use woad_identity::receiver::{SentPeople, SentPerson};
+use woad_identity::user::Users;
+use woad_identity::{ClientId, UserId, domain, text};
+
+use super::progress::Target;
+use super::receiver::ledger;
+use super::told::{LOST, Told};
+
+/// People whom one step of a pass looks at.
+const STEP: usize = 50;
+/// Events after which anybody may have entered or left the selection.
+const WIDE: [&str; 10] = [
+    LOST,
+    "app_role.define",
+    "app_role.delete",
+    "client.delete",
+    "group.delete",
+    "group.grant_app_role",
+    "group.withdraw_app_role",
+    "receiver.set",
+    "restore.repeat",
+    "user.erase",
+];
+
+/// What the service is to have of somebody.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Wanted {
+    /// This resource.
+    Active(Value),
+    /// What it has, but not active.
+    Off,
+    /// Nothing: they were deleted.
+    Gone,
+}
+
+/// Something to be done at the service.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Task {
+    /// The `externalId` there.
+    pub external_id: String,
+    /// What it is to have.
+    pub wanted: Wanted,
+    /// Their id there, empty if that is not known; `None`: they were never sent.
+    pub remote_id: Option<String>,
+    person: UserId,
+}
+
+/// What became of a task.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    /// They are about to be sent as active, and the service may have them so from now on.
+    Begun,
+    /// The service has them as wanted, under this id.
+    Taken(String),
+    /// It has nothing of them.
+    Absent,
+    /// It does not take this person, and says why. The others go on.
+    Refused(String),
+}
+
+/// How far a pass over everybody has come: first over the realm's people, then over those whom the service has.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Pass {
+    among_sent: bool,
+    after: Option<UserId>,
+}
+
+impl Pass {
+    /// The same pass, once this person of its step has had their turn.
+    #[must_use]
+    pub const fn after(self, person: UserId) -> Self {
+        Self { after: Some(person), ..self }
+    }
+}
+
+impl Told {
+    /// The person whom it may have changed.
+    #[must_use]
+    pub fn person(&self) -> Option<UserId> {
+        match self.what.as_str() {
+            "group.add_member" | "group.remove_member" => UserId::parse(self.detail("user")).ok(),
+            what if what.starts_with("user.") => UserId::parse(&self.object).ok(),
+            _ => None,
+        }
+    }
+
+    /// Whether it takes a pass over everybody to find whom it has changed.
+    #[must_use]
+    pub fn is_wide(&self) -> bool {
+        WIDE.contains(&self.what.as_str())
+    }
+}
+
+fn hash(resource: &Value) -> Vec<u8> {
+    digest(&SHA256, resource.to_string().as_bytes()).as_ref().to_vec()
+}
+
+impl Target {
+    fn sent_key(&self, person: UserId) -> (woad_identity::RealmId, String, UserId) {
+        (self.realm.key.clone(), ledger(&self.receiver), person)
+    }
+
+    /// A person as the service gets them; `None`: they are not selected, or may do nothing.
+    fn resource(&self, read: &impl Read, person: &Stored<Users>, external_id: &str) -> Result<Option<Value>, Abort> {
+        let ((realm, id), row, wants) = (&person.key, &person.row, &self.receiver.row);
+        let is_own = |application: &str| !application.is_empty() && application == wants.application;
+        let mut roles: Vec<String> = Catalogues::new(read, realm)
+            .held_by(*id, &is_own)?
+            .iter()
+            .map(|held| held.role.name().to_owned())
+            .collect();
+        roles.dedup();
+        let is_member = || {
+            Ok::<_, Abort>(
+                domain::group::groups_of(read, realm, *id)?
+                    .iter()
+                    .any(|group| wants.groups.iter().any(|one| *one == group.id.0)),
+            )
+        };
+        if (roles.is_empty() && !is_member()?) || !domain::user::may_act(read, person)? {
+            return Ok(None);
+        }
+        let name = row.name.clone().unwrap_or_default();
+        let mut resource = json!({
+            "schemas": ["urn:ietf:params:scim:schemas:core:2.0:User"],
+            "externalId": external_id,
+            "userName": row.user_name,
+            "active": true,
+            "displayName": row.display_name,
+            "name": { "givenName": name.given, "familyName": name.family },
+            "emails": row.primary_email().map(|email| json!([{ "value": email.value, "type": "work", "primary": true }])),
+            "roles": roles.iter().map(|role| json!({ "value": role })).collect::<Vec<_>>(),
+        });
+        if let Some(all) = resource.as_object_mut() {
+            all.retain(|_, value| !value.is_null() && *value != "");
+        }
+        Ok(Some(resource))
+    }
+
+    /// What is to be done about somebody; `None`: the service has them as it should. `anew`: whatever it took last.
+    pub fn task(&self, read: &impl Read, person: UserId, anew: bool) -> Result<Option<Task>, Abort> {
+        let realm = &self.realm.key;
+        let client = ClientId::parse(&self.receiver.row.application)
+            .ok()
+            .map(|id| domain::client::get(read, realm, &id))
+            .transpose()?;
+        let external_id =
+            client.flatten().map_or(Ok(person), |client| domain::client::subject(read, &client, person))?.to_string();
+        let sent = read.get::<SentPeople>(&self.sent_key(person))?.map(|stored| stored.row);
+        let wanted = match domain::user::get(read, realm, person)? {
+            Some(user) => self.resource(read, &user, &external_id)?.map_or(Wanted::Off, Wanted::Active),
+            None => Wanted::Gone,
+        };
+        let is_due = match (&wanted, &sent) {
+            (Wanted::Active(_), None) | (Wanted::Gone, Some(_)) => true,
+            (Wanted::Off | Wanted::Gone, None) => false,
+            (Wanted::Active(resource), Some(sent)) => anew || sent.digest != hash(resource),
+            (Wanted::Off, Some(sent)) => anew || sent.active,
+        };
+        Ok(is_due.then(|| Task { external_id, wanted, remote_id: sent.map(|sent| sent.remote_id), person }))
+    }
+
+    /// The people of a pass's next step, and where it goes on, unless that was all.
+    pub fn next_of(&self, view: &View<'_>, pass: Pass) -> Result<(Vec<UserId>, Option<Pass>), Abort> {
+        let realm = &self.realm.key;
+        let mut people: Vec<UserId> = if pass.among_sent {
+            let (of, after) = ((realm.clone(), ledger(&self.receiver)), pass.after.map(|person| self.sent_key(person)));
+            view.scan::<SentPeople>(&of, after.as_ref(), STEP)?.into_iter().map(|sent| sent.key.2).collect()
+        } else {
+            domain::user::list(view, realm, pass.after, STEP)?.into_iter().map(|person| person.key.1).collect()
+        };
+        let next = match people.last() {
+            Some(last) if people.len() == STEP => Some(Pass { after: Some(*last), ..pass }),
+            _ => (!pass.among_sent).then_some(Pass { among_sent: true, after: None }),
+        };
+        if pass.among_sent {
+            // The others have had their turn.
+            let gone =
+                |person: UserId| domain::user::get(view, realm, person).map(|found| found.is_none().then_some(person));
+            people = people.into_iter().filter_map(|person| gone(person).transpose()).collect::<Result<_, _>>()?;
+        }
+        Ok((people, next))
+    }
+
+    /// Notes what the service has of somebody.
+    pub fn note(&self, tx: &mut Tx<'_>, task: &Task, outcome: &Outcome) -> Result<TxDecision<()>, Abort> {
+        let at = self.sent_key(task.person);
+        let old = tx.get::<SentPeople>(&at)?.map(|stored| stored.row);
+        let digest = if let Wanted::Active(resource) = &task.wanted { hash(resource) } else { Vec::new() };
+        let kept = old.clone().unwrap_or_default();
+        let new = match outcome {
+            Outcome::Begun => Some(SentPerson { active: true, digest: Vec::new(), ..kept }),
+            Outcome::Taken(id) => {
+                Some(SentPerson { remote_id: id.clone(), active: !digest.is_empty(), digest, refusal: String::new() })
+            }
+            Outcome::Refused(why) => Some(SentPerson { digest, refusal: text::one_line(why, 200), ..kept }),
+            Outcome::Absent => None,
+        };
+        match new {
+            new if new == old => return Ok(TxDecision::NoWrite(())),
+            // Cannot fail with `Taken`: the table has no unique index.
+            Some(row) => drop(tx.put::<SentPeople>(at, row)?),
+            None => drop(tx.delete::<SentPeople>(&at)?),
+        }
+        Ok(TxDecision::Commit(()))
+    }
+}

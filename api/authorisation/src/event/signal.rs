@@ -1,0 +1,73 @@
+//! Shared Signals: the events of CAEP 1.0 for ended sessions and changed credentials, as Security Event Tokens (RFC 8417).
+
+use raft_store_core::{Abort, Read};
+use serde_json::{Value, json};
+use woad_identity::keys::KeyCache;
+use woad_identity::{ClientId, UserId, domain, receiver};
+
+use super::progress::Target;
+use super::told::{Message, Told};
+
+const SESSION_REVOKED: &str = "https://schemas.openid.net/secevent/caep/event-type/session-revoked";
+const CREDENTIAL_CHANGE: &str = "https://schemas.openid.net/secevent/caep/event-type/credential-change";
+
+/// The type of signal that an event is, with its own claims.
+fn signal(event: &Told) -> Option<(&'static str, Value)> {
+    let factor = match event.detail("kind") {
+        "passkey" => "fido2-roaming",
+        "recovery_codes" => "pin",
+        _ => "app",
+    };
+    let change = |credential: &str, change: &str| {
+        (CREDENTIAL_CHANGE, json!({ "credential_type": credential, "change_type": change }))
+    };
+    Some(match event.what.as_str() {
+        "session.end" | "session.sign_out" | "user.end_access" | "user.suspend" | "user.delete" => {
+            (SESSION_REVOKED, json!({}))
+        }
+        "user.set_password" => change("password", "update"),
+        "user.remove_password" => change("password", "delete"),
+        "user.add_factor" => change(factor, "create"),
+        "user.remove_factor" => change(factor, "delete"),
+        _ => return None,
+    })
+}
+
+pub(super) fn message(
+    read: &impl Read,
+    keys: &KeyCache,
+    target: &Target,
+    event: &Told,
+) -> Result<Result<Option<Message>, &'static str>, Abort> {
+    let (Some((kind, mut claims)), Ok(person)) = (signal(event), UserId::parse(&event.object)) else {
+        return Ok(Ok(None));
+    };
+    let (realm, application) = (&target.realm, &target.receiver.row.application);
+    let client = ClientId::parse(application).ok().map(|id| domain::client::get(read, &realm.key, &id)).transpose()?;
+    let Some(client) = client.flatten() else { return Ok(Err("its application is deleted")) };
+    let initiator = match (event.actor.get("kind").and_then(Value::as_str), event.actor.get("id")) {
+        (Some("system"), _) => "system",
+        (Some("anonymous"), _) => "user",
+        (_, Some(id)) if *id == event.object => "user",
+        _ => "admin",
+    };
+    if let Some(claims) = claims.as_object_mut() {
+        claims.insert("event_timestamp".to_owned(), event.at.seconds().into());
+        claims.insert("initiating_entity".to_owned(), initiator.into());
+    }
+    let user = json!({ "format": "iss_sub", "iss": realm.row.issuer, "sub": domain::client::subject(read, &client, person)?.to_string() });
+    let subject = match event.detail(if event.details.contains_key("sid") { "sid" } else { "session" }) {
+        session if kind == SESSION_REVOKED && !session.is_empty() => {
+            json!({ "format": "complex", "user": user, "session": { "format": "opaque", "id": session } })
+        }
+        _ => user,
+    };
+    // It has neither `sub` nor `exp`, so that nobody takes it for another kind of token.
+    let claims = json!({
+        "iss": realm.row.issuer, "aud": application, "iat": read.now().seconds(), "jti": event.id, "txn": event.id,
+        "sub_id": subject, "events": { kind: claims },
+    });
+    let token = receiver::security_event_token(read, &realm.row, keys, &client, &claims)?;
+    let message = token.map(|body| Message { id: event.id.clone(), media: "application/secevent+jwt", body });
+    Ok(message.map(Some).ok_or("no key signs for its application"))
+}

@@ -1,0 +1,182 @@
+//! What receivers are told, and what follows when they fail.
+
+use std::time::Duration;
+
+use base64::Engine as _;
+use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use serde_json::{Value, json};
+use woad_identity::keys::KeyCache;
+use woad_identity::role::Holder::Person;
+use woad_identity::{UserId, group, outbox, password, user};
+use woad_test_realm::cheap_password;
+
+use super::scim::{Outcome, Pass, Wanted};
+use super::*;
+use crate::testing::{BEN, DENIED, MIRA, World, refused, root, vo};
+
+const URL: &str = "https://crm.example/hook";
+
+impl World {
+    fn receiver(&self, fields: &Value) -> Result<bool, String> {
+        let fields = serde_json::from_value(fields.clone()).unwrap();
+        self.run(|tx| set(tx, &vo(), ("crm", &fields), &[5; 32], &root())).map(|key| key.is_some())
+    }
+
+    fn target(&self) -> Option<Target> {
+        self.memory.look(|view| Target::open(view, &(vo(), "crm".to_owned()))).unwrap()
+    }
+
+    fn shown(&self) -> ReceiverView {
+        self.look(|view| list(view, &vo(), &root())).unwrap().remove(0)
+    }
+
+    fn attempted(&self, target: &Target, attempt: &Attempt) -> bool {
+        self.memory.run(|tx| advance(tx, target, attempt, [1; 10], &root())).unwrap()
+    }
+
+    /// The bodies of all that waits, which is then sent.
+    fn deliver(&self) -> Vec<String> {
+        let target = self.target().unwrap();
+        let (mut attempt, mut bodies) = (Attempt::at(&target), Vec::new());
+        for event in self.memory.look(|view| target.events(view)).unwrap() {
+            let message = self.memory.look(|view| target.message(view, &KeyCache::new(), &event)).unwrap().unwrap();
+            bodies.extend(message.map(|message| message.body));
+            attempt.position = event.position;
+        }
+        assert!(self.attempted(&target, &attempt));
+        bodies
+    }
+
+    /// What a pass over everybody sends to a SCIM service.
+    fn provision(&self) -> Vec<(UserId, &'static str)> {
+        let (target, mut pass, mut sent) = (self.target().unwrap(), Some(Pass::default()), Vec::new());
+        while let Some(at) = pass {
+            let (people, next) = self.memory.look(|view| target.next_of(view, at)).unwrap();
+            for person in people {
+                let Some(task) = self.memory.look(|view| target.task(view, person, false)).unwrap() else { continue };
+                let (what, outcome) = match task.wanted {
+                    Wanted::Active(_) => ("active", Outcome::Taken("1".into())),
+                    Wanted::Off => ("off", Outcome::Taken("1".into())),
+                    Wanted::Gone => ("gone", Outcome::Absent),
+                };
+                self.memory.run(|tx| target.note(tx, &task, &outcome)).unwrap();
+                sent.push((person, what));
+            }
+            pass = next;
+        }
+        sent
+    }
+}
+
+fn types(bodies: &[String]) -> Vec<Value> {
+    bodies.iter().map(|body| serde_json::from_str::<Value>(body).unwrap()["type"].take()).collect()
+}
+
+#[test]
+fn a_receiver_that_is_down_for_four_days_is_switched_off_and_then_gets_everything() {
+    let world = World::new();
+    assert_eq!(world.receiver(&json!({ "url": URL, "events": ["user."] })), Ok(true));
+    let start = world.shown().position;
+    world.set_person_active(MIRA, false);
+    let (mut attempts, mut waited) = (0, 0);
+    while let Some(target) = world.target() {
+        world.attempted(&target, &Attempt { failure: Some("503: down".into()), ..Attempt::at(&target) });
+        assert!(world.target().is_none(), "no pause");
+        let pause = world.shown().next_ms.map_or(0, |next| next - woad_test_realm::NOW_MS - waited);
+        world.pass(Duration::from_millis(pause));
+        (attempts, waited) = (attempts + 1, waited + pause);
+    }
+    assert!((100..120).contains(&attempts) && waited >= 4 * 86_400_000, "{attempts} in {waited} ms");
+    assert_eq!((world.shown().state, world.shown().answer.unwrap().as_str()), ("off", "503: down"));
+    let mails = world.memory.look(|view| view.scan::<outbox::Outbox>(&vo(), None, 9)).unwrap();
+    assert_eq!(mails.len(), 2, "one for each administrator");
+
+    world.set_person_active(MIRA, true);
+    for after in [None, Some(start)] {
+        world.run(|tx| switch_on(tx, &vo(), "crm", Resume { after, reconcile: false }, &root())).unwrap();
+        assert_eq!(types(&world.deliver()), ["user.suspend", "user.restore"]);
+    }
+}
+
+#[test]
+fn a_late_attempt_does_not_undo_what_an_administrator_did() {
+    let world = World::new();
+    world.receiver(&json!({ "url": URL })).unwrap();
+    let target = world.target().unwrap();
+    world.run(|tx| switch_off(tx, &vo(), "crm", &root())).unwrap();
+    assert!(!world.attempted(&target, &Attempt { delivered: 1, ..Attempt::at(&target) }));
+    assert_eq!(world.shown().state, "off");
+}
+
+#[test]
+fn events_have_ids_and_neither_names_nor_secrets() {
+    let world = World::new();
+    world.receiver(&json!({ "url": URL })).unwrap();
+    let zoe = UserId([9; 16]);
+    world.person(zoe, "zoe", "Zoë", Some(&cheap_password()));
+    world.join(zoe, world.group(1, "secret-project", None));
+    world.session_of("zoe");
+    world.decided(|tx| user::delete(tx, &vo(), zoe, &root()));
+    let all = world.deliver().concat();
+    assert!(all.matches(&zoe.to_string()).count() >= 4, "{all}");
+    assert!(
+        ["zoe", "Zo", "secret-project", "argon", "root", "crm.example"].iter().all(|word| !all.contains(word)),
+        "{all}"
+    );
+}
+
+#[test]
+fn shared_signals_tell_of_credentials_and_sessions() {
+    let world = World::new();
+    refused(world.receiver(&json!({ "kind": "ssf", "url": URL })), "audience");
+    world.receiver(&json!({ "kind": "ssf", "url": URL, "application": "wiki", "secret": "t0ken" })).unwrap();
+    refused(
+        world.receiver(&json!({ "kind": "ssf", "url": "https://other.example/", "application": "wiki" })),
+        "give it again",
+    );
+    world.group(1, "cms", None);
+    world.decided(|tx| password::remove(tx, &vo(), MIRA, &root()));
+    world.decided(|tx| user::set_status(tx, &vo(), MIRA, false, &root()));
+    let part = |token: &str, place| -> Value {
+        serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(place).unwrap()).unwrap()).unwrap()
+    };
+    let tokens = world.deliver();
+    assert_eq!(tokens.len(), 2);
+    for (token, kind) in tokens.iter().zip(["credential-change", "session-revoked"]) {
+        let claims = part(token, 1);
+        assert_eq!(part(token, 0)["typ"], "secevent+jwt");
+        assert_eq!((&claims["aud"], &claims["sub_id"]["sub"]), (&json!("wiki"), &json!(MIRA.to_string())));
+        assert_eq!(
+            claims["events"][format!("https://schemas.openid.net/secevent/caep/event-type/{kind}")]["initiating_entity"],
+            "admin"
+        );
+    }
+}
+
+#[test]
+fn nobody_assigned_is_nobody_sent_and_who_leaves_is_switched_off() {
+    let world = World::new();
+    let group = world.group(1, "cms", None);
+    world.receiver(&json!({ "kind": "scim", "url": URL })).unwrap();
+    assert_eq!(world.provision(), []);
+    world.receiver(&json!({ "kind": "scim", "url": URL, "application": "wiki", "groups": ["cms"] })).unwrap();
+    assert_eq!(world.provision(), []);
+    world.define("wiki/editor", &[]);
+    world.give("wiki/editor", Person(BEN));
+    world.join(MIRA, group);
+    assert_eq!(world.provision(), [(MIRA, "active"), (BEN, "active")]);
+    assert_eq!(world.provision(), []);
+    world.decided(|tx| group::remove_member(tx, &vo(), MIRA, group, &root()));
+    world.decided(|tx| user::delete(tx, &vo(), BEN, &root()));
+    assert_eq!(world.provision(), [(MIRA, "off"), (BEN, "gone")]);
+}
+
+#[test]
+fn only_administrators_set_up_receivers_and_only_with_https() {
+    let world = World::new();
+    let (fields, helen) = (ReceiverFields { url: URL.into(), ..ReceiverFields::default() }, world.caller("helen"));
+    refused(world.run(|tx| set(tx, &vo(), ("crm", &fields), &[5; 32], &helen)), DENIED);
+    refused(world.receiver(&json!({ "url": "http://crm.example/" })), "https");
+    refused(world.receiver(&json!({ "url": URL, "events": ["user.craete"] })), "events");
+    refused(world.receiver(&json!({ "url": URL, "secret": "short" })), "24 to 64 bytes");
+}

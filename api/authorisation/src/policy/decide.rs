@@ -1,0 +1,208 @@
+//! Answering an application. It asks with a token about itself, and gets its own policies' answers alone.
+
+use raft_store_core::{Abort, Level, Read, Revision, Stored, View};
+use serde::Serialize;
+use serde_json::{Map, Value};
+use woad_identity::app_role::{Catalogues, RoleName};
+use woad_identity::client::Clients;
+use woad_identity::policy_set::PolicySets;
+use woad_identity::token::VerifiedToken;
+use woad_identity::user::Users;
+use woad_identity::{UserId, domain};
+
+use super::engine::Engine;
+use super::files::Files;
+use super::question::{No, Question, Reason, Resource};
+use super::subject::Subject;
+
+/// Managers of a group that a refusal names.
+const MOST_MANAGERS: usize = 5;
+/// People whom one step of a search looks at.
+const STEP: usize = 50;
+
+/// A role or group that would turn a refusal into a permit, and who can give it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Grant {
+    /// A role of the application.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub role: Option<String>,
+    /// A group's full name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub group: Option<String>,
+    /// `administrators`, `two administrators` or `managers`.
+    pub granted_by: &'static str,
+    /// The `sub` of some of these managers.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub managers: Vec<String>,
+}
+
+/// A refusal as the application is told it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Denial {
+    /// Why.
+    pub reason: Reason,
+    /// The policies that forbid it, or could not be evaluated.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub policies: Vec<String>,
+    /// Which value is at fault.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub detail: String,
+    /// What would help.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub grants: Vec<Grant>,
+}
+
+impl From<No> for Denial {
+    fn from(No { reason, policies, detail }: No) -> Self {
+        Self { reason, policies, detail, grants: Vec::new() }
+    }
+}
+
+impl From<Reason> for Denial {
+    fn from(reason: Reason) -> Self {
+        No::from(reason).into()
+    }
+}
+
+/// An application that asks.
+#[derive(Clone, Debug)]
+pub struct Asker(Stored<Clients>);
+
+impl Asker {
+    /// The client of a live token; `None`: the token is about somebody else. Whoever has a person's token must not ask about others.
+    #[must_use]
+    pub fn new(token: &VerifiedToken, client: Stored<Clients>) -> Option<Self> {
+        (token.user.is_none() && token.service.is_none() && token.client == client.key.1).then_some(Self(client))
+    }
+
+    /// The same for tests, which have no token.
+    #[cfg(test)]
+    pub(crate) const fn of(client: Stored<Clients>) -> Self {
+        Self(client)
+    }
+
+    /// Its realm and id.
+    #[must_use]
+    pub const fn key(&self) -> &(woad_identity::RealmId, woad_identity::ClientId) {
+        &self.0.key
+    }
+
+    /// The revision at which its policies came into force, by which an [`Engine`] is known to be theirs; `None`: it has none.
+    pub fn revision(&self, read: &impl Read) -> Result<Option<Revision>, Abort> {
+        if read.level() < Level::PEOPLE {
+            return Ok(None);
+        }
+        Ok(read.get::<PolicySets>(self.key())?.map(|set| set.revision))
+    }
+
+    /// Its policies with that revision.
+    pub fn files(&self, read: &impl Read) -> Result<Option<(Revision, Files)>, Abort> {
+        let Some(set) = read.get::<PolicySets>(self.key())? else { return Ok(None) };
+        Ok(Files::stored(read, &set.key.0, &set.key.1, set.row.version)?.map(|files| (set.revision, files)))
+    }
+
+    /// A person by the `sub` that it knows, or by user name if it knows people by their own ids.
+    fn person(&self, read: &impl Read, id: &str) -> Result<Option<Stored<Users>>, Abort> {
+        match UserId::parse(id) {
+            Ok(subject) => domain::user::get(read, &self.key().0, domain::client::person(read, &self.0, subject)?),
+            Err(_) if self.0.row.pairwise_sector.is_empty() => domain::user::by_name(read, &self.key().0, id),
+            Err(_) => Ok(None),
+        }
+    }
+
+    fn subject(&self, read: &impl Read, id: &str) -> Result<Result<Subject, Reason>, Abort> {
+        let Some(person) = self.person(read, id)? else { return Ok(Err(Reason::UnknownSubject)) };
+        Ok(Subject::of(read, &self.0, &person)?.ok_or(Reason::InactiveSubject))
+    }
+
+    /// Who can give a role or a group; `None`: there is none of this name.
+    fn grant(&self, read: &impl Read, (is_role, name): (bool, String)) -> Result<Option<Grant>, Abort> {
+        let (realm, client) = self.key();
+        if is_role {
+            let needs_approval = Catalogues::new(read, realm)
+                .role(&RoleName::stored(client.as_str(), &name))?
+                .map(|role| role.needs_approval);
+            let granted_by = needs_approval.map(|needs| if needs { "two administrators" } else { "administrators" });
+            return Ok(granted_by.map(|granted_by| Grant {
+                role: Some(name),
+                group: None,
+                granted_by,
+                managers: Vec::new(),
+            }));
+        }
+        let Some(group) = domain::group::by_full_name(read, realm, &name)? else { return Ok(None) };
+        let mut managers = Vec::new();
+        for manager in domain::group::managers(read, realm, group.key.1)?.into_iter().take(MOST_MANAGERS) {
+            managers.push(domain::client::subject(read, &self.0, manager.key.2)?.to_string());
+        }
+        let granted_by = if managers.is_empty() { "administrators" } else { "managers" };
+        Ok(Some(Grant { role: None, group: Some(name), granted_by, managers }))
+    }
+
+    /// Whether a person may. `engine` is that of [`revision`](Self::revision) in the same view.
+    pub fn decide(
+        &self,
+        read: &impl Read,
+        engine: &Engine,
+        person: &str,
+        question: &Question,
+    ) -> Result<Result<(), Denial>, Abort> {
+        let prepared = match engine.prepare(&question.action, &question.resource, &question.context) {
+            Ok(prepared) => prepared,
+            Err(no) => return Ok(Err(no.into())),
+        };
+        let subject = match self.subject(read, person)? {
+            Ok(subject) => subject,
+            Err(reason) => return Ok(Err(reason.into())),
+        };
+        let Err(no) = prepared.decide(&subject) else { return Ok(Ok(())) };
+        let mut denial = Denial::from(no);
+        if denial.reason == Reason::NotPermitted {
+            for remedy in prepared.remedies(&subject) {
+                denial.grants.extend(self.grant(read, remedy)?);
+            }
+        }
+        Ok(Err(denial))
+    }
+
+    /// All that a person may do to a resource.
+    pub fn actions(
+        &self,
+        read: &impl Read,
+        engine: &Engine,
+        person: &str,
+        (resource, context): (&Resource, &Map<String, Value>),
+    ) -> Result<Vec<String>, Abort> {
+        let Ok(subject) = self.subject(read, person)? else { return Ok(Vec::new()) };
+        let may =
+            |action: &&str| engine.prepare(action, resource, context).is_ok_and(|ready| ready.decide(&subject).is_ok());
+        Ok(engine.actions_for(&resource.kind).filter(may).map(str::to_owned).collect())
+    }
+
+    /// One step of the search for those who may: at most `limit` of the people after the one whom it knows as `after`. Answers with
+    /// where to go on, unless that was all.
+    pub fn people(
+        &self,
+        view: &View<'_>,
+        (engine, question): (&Engine, &Question),
+        after: Option<UserId>,
+        limit: usize,
+    ) -> Result<(Vec<String>, Option<UserId>), Abort> {
+        let Ok(prepared) = engine.prepare(&question.action, &question.resource, &question.context) else {
+            return Ok((Vec::new(), None));
+        };
+        let after = after.map(|subject| domain::client::person(view, &self.0, subject)).transpose()?;
+        let (people, mut found) = (domain::user::list(view, &self.key().0, after, STEP)?, Vec::new());
+        for (place, person) in people.iter().enumerate() {
+            found.extend(
+                Subject::of(view, &self.0, person)?
+                    .filter(|subject| prepared.decide(subject).is_ok())
+                    .map(|subject| subject.id),
+            );
+            if found.len() >= limit || place + 1 == STEP {
+                return Ok((found, Some(domain::client::subject(view, &self.0, person.key.1)?)));
+            }
+        }
+        Ok((found, None))
+    }
+}

@@ -1,0 +1,264 @@
+//! A policy set, compiled.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
+
+use cedar_policy::{
+    AuthorizationError, Authorizer, Context, Decision, Effect, Entities, Entity, EntityUid, Policy, PolicyId,
+    PolicySet, Request, ValidationMode, ValidationWarning, Validator,
+};
+use serde_json::{Map, Value};
+
+use super::index::{Index, MOST_MENTIONED, Shelf, actions_of, resource_of};
+use super::place::located;
+use super::question::{No, Question, Reason, Resource};
+use super::schema::{Action, Schema};
+use super::subject::Subject;
+use super::value::{attributes, uid};
+use crate::refused::Refused;
+
+/// The ending of files with policies.
+pub(super) const POLICIES: &str = ".cedar";
+/// The ending of the schema's file.
+pub(super) const SCHEMA: &str = ".cedarschema";
+/// How deep an expression may be; each `&&` of a chain counts. Cedar recurses.
+const MAX_DEPTH: usize = 100;
+/// The property of a resource that lists what it lies in.
+const PARENTS: &str = "parents";
+const MAX_PARENTS: usize = 100;
+
+/// See the module's documentation.
+#[derive(Debug)]
+pub struct Engine {
+    schema: Schema,
+    index: Index,
+    /// By id.
+    policies: BTreeMap<String, Policy>,
+}
+
+/// A question as Cedar takes it, with the policies that can matter: ready to be asked about any person.
+pub(crate) struct Prepared<'a> {
+    engine: &'a Engine,
+    action: &'a Action,
+    resource: Entity,
+    context: Context,
+    shelves: Vec<&'a Shelf>,
+}
+
+/// The policies of a file. Each is called by its `@id`, or by the file and its place there.
+fn parse(name: &str, text: &str, validator: &Validator) -> Result<Vec<Policy>, String> {
+    let parsed = PolicySet::from_str_with_depth_limit(text, MAX_DEPTH).map_err(|errors| located(&errors, text))?;
+    if parsed.templates().next().is_some() {
+        return Err("templates (?principal, ?resource) are not supported".to_owned());
+    }
+    let checked = validator.validate(&parsed, ValidationMode::Strict);
+    if let Some(error) = checked.validation_errors().next() {
+        return Err(located(error, text));
+    }
+    // A `forbid` that can never apply is a mistake that nobody would notice.
+    if let Some(warning) =
+        checked.validation_warnings().find(|one| matches!(one, ValidationWarning::ImpossiblePolicy(_)))
+    {
+        return Err(located(warning, text));
+    }
+    let renamed = |(place, policy): (usize, &Policy)| {
+        policy.new_id(PolicyId::new(
+            policy.annotation("id").map_or_else(|| format!("{name}#{}", place + 1), str::to_owned),
+        ))
+    };
+    Ok(parsed.policies().enumerate().map(renamed).collect())
+}
+
+impl Engine {
+    /// Compiles files by name, and checks each policy against the schema. Takes about a second for 10⁴ policies.
+    pub(super) fn compile(files: &BTreeMap<String, String>) -> Result<Self, Refused> {
+        let mut schemas = files.iter().filter(|(name, _)| name.ends_with(SCHEMA));
+        let (name, text) = schemas.next().map_or(("schema", ""), |(name, text)| (name.as_str(), text.as_str()));
+        if let Some((second, _)) = schemas.next() {
+            return Err(Refused::Policies(second.clone(), format!("there is one schema, and that is {name}")));
+        }
+        let (schema, cedar) = Schema::parse(text).map_err(|why| Refused::Policies(name.to_owned(), why))?;
+        let (validator, mut engine) =
+            (Validator::new(cedar), Self { schema, index: Index::default(), policies: BTreeMap::new() });
+        for (name, text) in files.iter().filter(|(name, _)| name.ends_with(POLICIES)) {
+            for policy in parse(name, text, &validator).map_err(|why| Refused::Policies(name.clone(), why))? {
+                let mut mentioned =
+                    if policy.effect() == Effect::Permit { policy.entity_literals() } else { Vec::new() };
+                mentioned.retain(|uid| [&engine.schema.role, &engine.schema.group].contains(&uid.type_name()));
+                engine.index.add(&policy, &mentioned);
+                let id: &str = policy.id().as_ref();
+                if let Some(other) = engine.policies.insert(id.to_owned(), policy.clone()) {
+                    return Err(Refused::Policies(name.clone(), format!("two policies have the id {}", other.id())));
+                }
+            }
+        }
+        Ok(engine)
+    }
+
+    pub(super) fn count(&self) -> usize {
+        self.policies.len()
+    }
+
+    /// The actions that there are for resources of a type.
+    pub(super) fn actions_for<'a>(&'a self, kind: &'a str) -> impl Iterator<Item = &'a str> {
+        let fitting =
+            self.schema.actions.iter().filter(move |(_, action)| action.resource_types.iter().any(|one| one == kind));
+        fitting.map(|(name, _)| name.as_str())
+    }
+
+    /// For each policy that `other` lacks, the actions and resources that its scope names. A resource that it leaves open is one
+    /// called `any`, without properties.
+    pub(crate) fn questions_beyond(&self, other: Option<&Self>) -> Vec<Question> {
+        let texts: HashSet<String> =
+            other.iter().flat_map(|other| other.policies.values()).map(ToString::to_string).collect();
+        let mut found = BTreeSet::new();
+        for policy in self.policies.values().filter(|policy| !texts.contains(&policy.to_string())) {
+            let (named, resource) = (actions_of(policy), resource_of(policy));
+            let is_named =
+                |action: &Action| named.iter().any(|one| one.as_ref().is_none_or(|one| action.anchors.contains(one)));
+            for (name, action) in self.schema.actions.iter().filter(|(_, action)| is_named(action)) {
+                let resource =
+                    resource.as_ref().map(|uid| (uid.type_name().to_string(), uid.id().unescaped().to_owned()));
+                found.extend(action.resource_types.iter().map(|kind| (name, kind, resource.clone())));
+            }
+        }
+        let question = |(action, kind, named): (&String, &String, Option<(String, String)>)| {
+            let (id, properties) = match named {
+                Some((of, id)) if of == *kind => (id, Map::new()),
+                Some((of, id)) => (
+                    "any".to_owned(),
+                    Map::from_iter([(PARENTS.to_owned(), serde_json::json!([{ "type": of, "id": id }]))]),
+                ),
+                None => ("any".to_owned(), Map::new()),
+            };
+            Question {
+                action: action.clone(),
+                resource: Resource { kind: kind.clone(), id, properties },
+                context: Map::new(),
+            }
+        };
+        found.into_iter().map(question).collect()
+    }
+
+    fn parents(&self, resource: &Resource) -> Option<Vec<EntityUid>> {
+        let Some(given) = resource.properties.get(PARENTS).filter(|given| !given.is_null()) else {
+            return Some(Vec::new());
+        };
+        let parent =
+            |one: &Value| Some(uid(&self.schema.entities.get(one.get("type")?.as_str()?)?.0, one.get("id")?.as_str()?));
+        given.as_array().filter(|all| all.len() <= MAX_PARENTS)?.iter().map(parent).collect()
+    }
+
+    pub(crate) fn prepare(
+        &self,
+        action: &str,
+        resource: &Resource,
+        context: &Map<String, Value>,
+    ) -> Result<Prepared<'_>, No> {
+        let action = self.schema.actions.get(action).ok_or(Reason::UnknownAction)?;
+        let declared =
+            self.schema.entities.get(&resource.kind).filter(|_| action.resource_types.contains(&resource.kind));
+        let (kind, shape) = declared.ok_or(Reason::UnknownResourceType)?;
+        let wrong = |place: &str, name: &str| {
+            No::invalid(format!("{place}.{name} is not of the type that the schema declares"))
+        };
+        let properties = attributes(shape, &resource.properties).map_err(|name| wrong("resource.properties", name))?;
+        let context = attributes(&action.context, context).map_err(|name| wrong("context", name))?;
+        let context = Context::from_pairs(context).map_err(|error| No::invalid(error.to_string()))?;
+        let parents = self.parents(resource).ok_or_else(|| {
+            No::invalid(format!("resource.properties.parents lists at most {MAX_PARENTS} entities, each with a type of the schema and an id"))
+        })?;
+        // The index would not see it if a resource put a group into a role.
+        if [&self.schema.group, &self.schema.role].contains(&kind) && !parents.is_empty() {
+            return Err(No::invalid("groups and roles have no parents".to_owned()));
+        }
+        let own = uid(kind, &resource.id);
+        let anchors: Vec<EntityUid> = parents.iter().chain([&own]).cloned().collect();
+        let resource = Entity::new(own, properties.into_iter().collect(), parents.into_iter().collect());
+        let resource = resource.map_err(|error| No::invalid(error.to_string()))?;
+        Ok(Prepared { engine: self, action, resource, context, shelves: self.index.shelves(&anchors, &action.anchors) })
+    }
+
+    /// Whether somebody may.
+    pub(crate) fn permits(&self, subject: &Subject, question: &Question) -> bool {
+        self.prepare(&question.action, &question.resource, &question.context)
+            .is_ok_and(|ready| ready.decide(subject).is_ok())
+    }
+}
+
+impl Prepared<'_> {
+    /// The person as an entity, and their anchors.
+    fn principal(&self, subject: &Subject, also: Option<&EntityUid>) -> Result<(Entity, Vec<EntityUid>), No> {
+        let schema = &self.engine.schema;
+        let mut known = HashMap::new();
+        for (name, kind) in schema.entities.get("User").into_iter().flat_map(|(_, shape)| shape) {
+            let Some(text) = (if name == "id" { Some(&subject.id) } else { subject.attributes.get(name) }) else {
+                continue;
+            };
+            // To leave it out would let them past a `forbid` that asks whether they have it.
+            let wrong =
+                || No::invalid(format!("the person's attribute {name} is not of the type that the schema declares"));
+            known.insert(name.clone(), kind.of_text(text).ok_or_else(wrong)?);
+        }
+        let groups = subject.groups.iter().map(|name| uid(&schema.group, name));
+        let parents: HashSet<EntityUid> =
+            groups.chain(subject.roles.iter().map(|name| uid(&schema.role, name))).chain(also.cloned()).collect();
+        let own = uid(&schema.user, &subject.id);
+        let anchors = parents.iter().chain([&own]).cloned().collect();
+        Ok((Entity::new(own, known, parents).map_err(|error| No::invalid(error.to_string()))?, anchors))
+    }
+
+    fn decide_with(&self, subject: &Subject, also: Option<&EntityUid>) -> Result<(), No> {
+        let (principal, anchors) = self.principal(subject, also)?;
+        let (who, what) = (principal.uid(), self.resource.uid());
+        // Somebody who is the resource, too, is what the state says, and lies in their groups.
+        let own_shelves = (who == what).then(|| self.engine.index.shelves(&anchors, &self.action.anchors));
+        let shelves = own_shelves.as_ref().unwrap_or(&self.shelves);
+        let mut sets = shelves.iter().flat_map(|shelf| shelf.policies.under(&anchors)).flatten().peekable();
+        if sets.peek().is_none() {
+            return Err(Reason::NotPermitted.into());
+        }
+        let entities =
+            [principal, self.action.entity.clone()].into_iter().chain((who != what).then(|| self.resource.clone()));
+        let entities = Entities::from_entities(entities, None).map_err(|error| No::invalid(error.to_string()))?;
+        let request = Request::new(who, self.action.entity.uid(), what, self.context.clone(), None);
+        let (request, authorizer) = (request.map_err(|error| No::invalid(error.to_string()))?, Authorizer::new());
+        let (mut permitted, mut forbids, mut failed) = (false, BTreeSet::new(), BTreeSet::new());
+        for set in sets {
+            let response = authorizer.is_authorized(&request, set, &entities);
+            let name = |id: &PolicyId| AsRef::<str>::as_ref(id).to_owned();
+            match response.decision() {
+                Decision::Allow => permitted = true,
+                Decision::Deny => forbids.extend(response.diagnostics().reason().map(name)),
+            }
+            failed.extend(
+                response
+                    .diagnostics()
+                    .errors()
+                    .map(|AuthorizationError::PolicyEvaluationError(error)| name(error.policy_id())),
+            );
+        }
+        // Cedar skips a policy that fails, and so a ban with a mistake would ban nobody.
+        let is_permit =
+            |id: &String| self.engine.policies.get(id).is_some_and(|policy| policy.effect() == Effect::Permit);
+        let (failed_permits, failed_forbids): (Vec<String>, Vec<String>) = failed.into_iter().partition(is_permit);
+        let (reason, policies) = match permitted {
+            _ if !forbids.is_empty() => (Reason::Forbidden, forbids.into_iter().collect()),
+            _ if !failed_forbids.is_empty() => (Reason::ForbidFailed, failed_forbids),
+            true => return Ok(()),
+            false => (Reason::NotPermitted, failed_permits),
+        };
+        Err(No { policies, ..reason.into() })
+    }
+
+    pub(crate) fn decide(&self, subject: &Subject) -> Result<(), No> {
+        self.decide_with(subject, None)
+    }
+
+    /// Roles (`true`) and groups, by name, of which any one would turn a refusal into a permit.
+    pub(super) fn remedies(&self, subject: &Subject) -> Vec<(bool, String)> {
+        let mentioned: BTreeSet<&EntityUid> = self.shelves.iter().flat_map(|shelf| &shelf.mentioned).collect();
+        let helping =
+            mentioned.into_iter().take(MOST_MENTIONED).filter(|uid| self.decide_with(subject, Some(uid)).is_ok());
+        helping.map(|uid| (*uid.type_name() == self.engine.schema.role, uid.id().unescaped().to_owned())).collect()
+    }
+}

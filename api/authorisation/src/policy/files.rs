@@ -1,0 +1,240 @@
+//! The files of a policy set: reading, checking and saving a version.
+//!
+//! Checking may take seconds, so it is done between a view and the transaction, which fails if another version came meanwhile.
+
+use std::collections::BTreeMap;
+
+use raft_store_core::{Abort, Read, Tx, View};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use woad_identity::access::Right;
+use woad_identity::policy_set::{
+    KEPT_VERSIONS, PolicyFile, PolicyFiles, PolicySet, PolicySets, PolicyVersion, PolicyVersions,
+};
+use woad_identity::{Caller, ClientId, RealmId, domain};
+
+use super::cases::{self, CASES};
+use super::engine::{Engine, POLICIES, SCHEMA};
+use super::question::Question;
+use crate::find;
+use crate::refused::{Done, Refused};
+
+const MAX_FILES: usize = 64;
+const MAX_NAME: usize = 64;
+/// Of all files together.
+const MAX_KIB: usize = 4096;
+/// Of what one change writes: a transaction has a mebibyte.
+const MAX_CHANGE_KIB: usize = 768;
+
+/// A version of an application's policy set.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "PolicyFiles")]
+pub struct Files {
+    /// From 1; zero: the application has none yet.
+    pub version: u64,
+    /// Texts by name.
+    pub files: BTreeMap<String, String>,
+    /// The version that wrote each.
+    #[serde(skip)]
+    written: BTreeMap<String, u64>,
+}
+
+/// A change of a policy set.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+#[schemars(rename = "PolicyChange")]
+pub struct Change {
+    /// Texts by name: `*.cedar` has policies, `*.cedarschema` the schema, `*.json` test cases. `null` removes a file.
+    pub files: BTreeMap<String, Option<String>>,
+    /// Whether files that are not named are removed.
+    pub only: bool,
+    /// Begin with the files of this earlier version.
+    pub from_version: Option<u64>,
+    /// Refuse unless this version is in force.
+    pub if_version: Option<u64>,
+}
+
+/// A change whose policies fit the schema, and whose test cases hold.
+#[derive(Debug)]
+pub struct Checked {
+    pub(crate) before: Files,
+    after: Files,
+    pub(crate) engine: Engine,
+    /// Those of the test cases.
+    pub(crate) questions: Vec<Question>,
+}
+
+fn in_force(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<u64, Abort> {
+    Ok(read.get::<PolicySets>(&(realm.clone(), client.clone()))?.map_or(0, |set| set.row.version))
+}
+
+fn is_name(name: &str) -> bool {
+    let is_plain = name.bytes().all(|byte| byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'_' | b'.'));
+    is_plain
+        && name.len() <= MAX_NAME
+        && !name.starts_with('.')
+        && [POLICIES, SCHEMA, CASES].iter().any(|ending| name.ends_with(ending))
+}
+
+impl Files {
+    pub(super) fn stored(
+        read: &impl Read,
+        realm: &RealmId,
+        client: &ClientId,
+        version: u64,
+    ) -> Result<Option<Self>, Abort> {
+        let Some(kept) = read.get::<PolicyVersions>(&(realm.clone(), client.clone(), version))? else {
+            return Ok(None);
+        };
+        let mut files = BTreeMap::new();
+        for (name, written) in &kept.row.files {
+            let file = read.get::<PolicyFiles>(&(realm.clone(), client.clone(), name.clone(), *written))?;
+            files.insert(name.clone(), file.ok_or_else(|| Abort::corrupt("file of a policy set"))?.row.text);
+        }
+        Ok(Some(Self { version, files, written: kept.row.files }))
+    }
+
+    /// A version of a client's policy set; `None`: the one in force.
+    pub fn read(read: &impl Read, realm: &RealmId, client: &str, version: Option<u64>, caller: &Caller) -> Done<Self> {
+        find::may(read, realm, caller, Right::ReadRealm)?;
+        let client = find::client(read, realm, client)?.key.1;
+        match version {
+            Some(version) => Ok(Self::stored(read, realm, &client, version)?.ok_or(Refused::NoVersion(version))?),
+            None => Ok(Self::stored(read, realm, &client, in_force(read, realm, &client)?)?.unwrap_or_default()),
+        }
+    }
+
+    /// What a change begins with: the version in force, and the one that it is made from.
+    pub fn before(
+        read: &impl Read,
+        realm: &RealmId,
+        client: &str,
+        change: &Change,
+        caller: &Caller,
+    ) -> Done<[Self; 2]> {
+        let now = Self::read(read, realm, client, None, caller)?;
+        if change.if_version.is_some_and(|seen| seen != now.version) {
+            return Refused::Changed(now.version).stop();
+        }
+        let base = if change.from_version.is_some() {
+            Self::read(read, realm, client, change.from_version, caller)?
+        } else {
+            now.clone()
+        };
+        Ok([now, base])
+    }
+
+    /// Compiles it. Slow: not for a thread that serves requests.
+    pub fn compile(&self) -> Result<Engine, Refused> {
+        Engine::compile(&self.files)
+    }
+}
+
+impl Change {
+    /// Applies it to what [`Files::before`] has read, and checks the result. Slow: not for a thread that serves requests.
+    pub fn check(&self, [before, mut after]: [Files; 2]) -> Result<Checked, Refused> {
+        after.files.retain(|name, _| self.files.get(name).map_or(!self.only, Option::is_some));
+        after.written.retain(|name, _| after.files.contains_key(name));
+        for (name, text) in self.files.iter().filter_map(|(name, text)| Some((name, text.as_ref()?))) {
+            if !is_name(name) {
+                let why = format!(
+                    "a name has letters, digits, - and _, at most {MAX_NAME}, and ends with {POLICIES}, {SCHEMA} or {CASES}"
+                );
+                return Err(Refused::Policies(find::quoted(name), why));
+            }
+            let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n");
+            if after.files.insert(name.clone(), text.clone()) != Some(text) {
+                after.written.remove(name);
+            }
+        }
+        let kib = |new_only: bool| {
+            let counted = after.files.iter().filter(|(name, _)| !new_only || !after.written.contains_key(*name));
+            counted.map(|(_, text)| text.len()).sum::<usize>().div_ceil(1024)
+        };
+        let limits = [
+            (after.files.len(), MAX_FILES, "files in a policy set"),
+            (kib(false), MAX_KIB, "KiB in a policy set"),
+            (kib(true), MAX_CHANGE_KIB, "KiB of changed files at once"),
+        ];
+        if let Some((_, most, of)) = limits.into_iter().find(|(count, most, _)| count > most) {
+            return Err(Refused::Limit(most, of));
+        }
+        let engine = after.compile()?;
+        let questions = cases::run(&after.files, &engine)?;
+        Ok(Checked { before, after, engine, questions })
+    }
+}
+
+/// Puts a change into force, at every node with the next question. Answers with the version, which is the old one if nothing changes.
+pub fn save(tx: &mut Tx<'_>, realm: &RealmId, client: &str, checked: &Checked, caller: &Caller) -> Done<u64> {
+    let allowed = find::may(tx, realm, caller, Right::Administer)?;
+    let (client, Checked { before, after, .. }) = (find::client(tx, realm, client)?.key.1, checked);
+    let old = in_force(tx, realm, &client)?;
+    // A client that was deleted and made anew meanwhile may be at the same number with other files.
+    let is_kept = |(name, written): (&String, &u64)| {
+        let file = tx.get::<PolicyFiles>(&(realm.clone(), client.clone(), name.clone(), *written))?;
+        Ok::<_, Abort>(file.map(|file| file.row.text).as_ref() == after.files.get(name))
+    };
+    if old != before.version || after.written.iter().map(is_kept).collect::<Result<Vec<_>, _>>()?.contains(&false) {
+        return Refused::Changed(old).stop();
+    }
+    if before.files == after.files {
+        return Ok(old);
+    }
+    let (version, mut files) = (old + 1, after.written.clone());
+    // None of these can fail with `Taken`: the tables have no unique index.
+    for (name, text) in after.files.iter().filter(|(name, _)| !after.written.contains_key(*name)) {
+        let _ = tx.put::<PolicyFiles>(
+            (realm.clone(), client.clone(), name.clone(), version),
+            PolicyFile { text: text.clone() },
+        )?;
+        files.insert(name.clone(), version);
+    }
+    let (policies, tests) = (checked.engine.count() as u64, checked.questions.len() as u64);
+    let kept = PolicyVersion { files, at_ms: tx.now().0, policies, tests };
+    let _ = tx.put::<PolicyVersions>((realm.clone(), client.clone(), version), kept)?;
+    let _ = tx.put::<PolicySets>((realm.clone(), client.clone()), PolicySet { version })?;
+    tx.delete::<PolicyVersions>(&(realm.clone(), client.clone(), version.saturating_sub(KEPT_VERSIONS)))?;
+    domain::record(
+        tx,
+        &allowed,
+        "policy_set.save",
+        client.as_str(),
+        json!({ "version": version, "policies": policies }),
+    )?;
+    Ok(version)
+}
+
+/// The clients that have policies, each with the version in force.
+pub fn applications(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Done<Vec<(ClientId, u64)>> {
+    find::may(view, realm, caller, Right::ReadRealm)?;
+    Ok(view.scan::<PolicySets>(realm, None, usize::MAX)?.into_iter().map(|set| (set.key.1, set.row.version)).collect())
+}
+
+/// A version that is kept.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[schemars(rename = "PolicyVersion")]
+pub struct VersionView {
+    /// Its number.
+    pub version: u64,
+    /// When it was saved, ms since 1970.
+    pub saved_ms: u64,
+    /// How many policies it has.
+    pub policies: u64,
+    /// How many test cases.
+    pub tests: u64,
+    /// The names of its files.
+    pub files: Vec<String>,
+}
+
+/// The versions that are kept, the one in force first.
+pub fn versions(view: &View<'_>, realm: &RealmId, client: &str, caller: &Caller) -> Done<Vec<VersionView>> {
+    find::may(view, realm, caller, Right::ReadRealm)?;
+    let all = view.scan::<PolicyVersions>(&find::client(view, realm, client)?.key, None, usize::MAX)?;
+    let shown = all.into_iter().rev().map(|kept| {
+        let PolicyVersion { files, at_ms, policies, tests } = kept.row;
+        VersionView { version: kept.key.2, saved_ms: at_ms, policies, tests, files: files.into_keys().collect() }
+    });
+    Ok(shown.collect())
+}

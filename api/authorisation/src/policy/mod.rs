@@ -1,0 +1,24 @@
+//! Policy decisions: may this person do that to this resource?
+//!
+//! An application has a *policy set*: files with Cedar policies, a schema and test cases, saved as numbered versions. A node compiles
+//! the version in force into an [`Engine`]. People, groups and roles come from the state; resources come with the question.
+
+mod cases;
+mod decide;
+mod engine;
+mod files;
+mod index;
+mod place;
+mod question;
+mod schema;
+mod subject;
+mod value;
+
+#[cfg(test)]
+mod tests;
+
+pub use decide::{Asker, Denial, Grant};
+pub use engine::Engine;
+pub use files::{Change, Checked, Files, VersionView, applications, save, versions};
+pub use question::{Question, Reason, Resource};
+pub(crate) use subject::Subject;

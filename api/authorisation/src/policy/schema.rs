@@ -1,0 +1,126 @@
+//! An application's schema: its actions, and the attributes of its resources and of people.
+
+use std::collections::BTreeMap;
+
+use cedar_policy::{
+    Entity, EntityTypeName, EntityUid, RestrictedExpression, SchemaFragment, schema_str_to_json_with_resolved_types,
+};
+use serde_json::{Map, Value};
+
+use super::place::located;
+use super::value::{Shape, Type, type_name, uid};
+
+/// What is added to a schema that does not declare it.
+const OURS: [(&str, &str); 3] = [
+    ("Group", "entity Group;"),
+    ("Role", "entity Role;"),
+    ("User", "entity User in [Group, Role] { id: String, userName: String, email?: String };"),
+];
+/// How deep types may lie in each other. Cedar's parser recurses.
+const MAX_DEPTH: usize = 16;
+
+/// An action that can be asked about.
+#[derive(Debug)]
+pub(super) struct Action {
+    pub(super) entity: Entity,
+    /// Itself, and the actions that it is in.
+    pub(super) anchors: Vec<EntityUid>,
+    pub(super) resource_types: Vec<String>,
+    pub(super) context: Shape,
+}
+
+/// See the module's documentation.
+#[derive(Debug)]
+pub(super) struct Schema {
+    pub(super) actions: BTreeMap<String, Action>,
+    pub(super) entities: BTreeMap<String, (EntityTypeName, Shape)>,
+    pub(super) user: EntityTypeName,
+    pub(super) group: EntityTypeName,
+    pub(super) role: EntityTypeName,
+}
+
+fn members<'a>(of: &'a Value, name: &str) -> impl Iterator<Item = (&'a String, &'a Value)> + use<'a> {
+    of.get(name).and_then(Value::as_object).into_iter().flatten()
+}
+
+fn is_too_deep(text: &str) -> bool {
+    let code = text.lines().flat_map(|line| line.split("//").next().unwrap_or_default().chars());
+    let mut depths = code.scan(0_usize, |depth, c| {
+        *depth = match c {
+            '{' | '<' => *depth + 1,
+            '}' | '>' => depth.saturating_sub(1),
+            _ => *depth,
+        };
+        Some(*depth)
+    });
+    depths.any(|depth| depth > MAX_DEPTH)
+}
+
+/// Reads a type of the JSON form. `common` has the types that the schema has named.
+fn read(declared: &Value, common: &Map<String, Value>, depth: usize) -> Result<Type, String> {
+    let text = |name| declared.get(name).and_then(Value::as_str).unwrap_or_default();
+    let depth = depth.checked_sub(1).ok_or_else(|| format!("types lie more than {MAX_DEPTH} deep"))?;
+    let name = if matches!(text("type"), "Extension" | "EntityOrCommon") { text("name") } else { text("type") };
+    if let Some(named) = common.get(name) {
+        return read(named, common, depth);
+    }
+    Ok(match name.trim_start_matches("__cedar::") {
+        "String" => Type::String,
+        "Long" => Type::Long,
+        "Bool" | "Boolean" => Type::Bool,
+        "Set" => Type::Set(Box::new(read(declared.get("element").unwrap_or(&Value::Null), common, depth)?)),
+        "Record" => {
+            let all = members(declared, "attributes").map(|(name, one)| Ok((name.clone(), read(one, common, depth)?)));
+            Type::Record(all.collect::<Result<_, String>>()?)
+        }
+        "Entity" => Type::Entity(type_name(text("name"))?),
+        "ipaddr" => Type::Extension(|text| RestrictedExpression::new_ip(text)),
+        "decimal" => Type::Extension(|text| RestrictedExpression::new_decimal(text)),
+        "datetime" => Type::Extension(|text| RestrictedExpression::new_datetime(text)),
+        "duration" => Type::Extension(|text| RestrictedExpression::new_duration(text)),
+        other => return Err(format!("the type {other} is not known")),
+    })
+}
+
+impl Schema {
+    /// Reads one in Cedar's own syntax. Answers with Cedar's form as well, by which policies are checked.
+    pub(super) fn parse(text: &str) -> Result<(Self, cedar_policy::Schema), String> {
+        if is_too_deep(text) {
+            return Err(format!("types lie more than {MAX_DEPTH} deep"));
+        }
+        let (fragment, _) = SchemaFragment::from_cedarschema_str(text).map_err(|error| located(&error, text))?;
+        let declared = fragment.to_json_value().map_err(|error| error.to_string())?;
+        if declared.as_object().is_some_and(|namespaces| namespaces.keys().any(|name| !name.is_empty())) {
+            return Err("a schema has no namespace here: each application has its own".to_owned());
+        }
+        let missing = OURS.iter().filter(|(name, _)| declared.pointer(&format!("//entityTypes/{name}")).is_none());
+        let text = missing.fold(text.to_owned(), |text, (_, ours)| format!("{text}\n{ours}"));
+        let (cedar, _) = cedar_policy::Schema::from_cedarschema_str(&text).map_err(|error| located(&error, &text))?;
+        let (json, _) = schema_str_to_json_with_resolved_types(&text).map_err(|error| error.to_string())?;
+        let json = json.get("").unwrap_or(&Value::Null);
+        let common = json.get("commonTypes").and_then(Value::as_object).cloned().unwrap_or_default();
+        let shape =
+            |declared: Option<&Value>| match declared.map(|declared| read(declared, &common, MAX_DEPTH)).transpose()? {
+                Some(Type::Record(shape)) => Ok::<_, String>(shape),
+                _ => Ok(Shape::new()),
+            };
+        let mut entities = BTreeMap::new();
+        for (name, declared) in members(json, "entityTypes") {
+            entities.insert(name.clone(), (type_name(name)?, shape(declared.get("shape"))?));
+        }
+        let (all, kind) = (cedar.action_entities().map_err(|error| error.to_string())?, type_name("Action")?);
+        let mut actions = BTreeMap::new();
+        for (name, declared) in members(json, "actions") {
+            let own = uid(&kind, name);
+            let (Some(entity), Some(types)) = (all.get(&own), cedar.resources_for_action(&own)) else { continue };
+            let anchors = all.ancestors(&own).into_iter().flatten().chain([&own]).cloned().collect();
+            let (resource_types, context) =
+                (types.map(ToString::to_string).collect(), shape(declared.pointer("/appliesTo/context"))?);
+            actions.insert(name.clone(), Action { entity: entity.clone(), anchors, resource_types, context });
+        }
+        Ok((
+            Self { actions, entities, user: type_name("User")?, group: type_name("Group")?, role: type_name("Role")? },
+            cedar,
+        ))
+    }
+}

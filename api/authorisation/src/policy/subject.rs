@@ -1,0 +1,52 @@
+//! What policies know of a person.
+
+use std::collections::BTreeMap;
+
+use raft_store_core::{Abort, Read, Stored};
+use serde::Deserialize;
+use woad_identity::app_role::Catalogues;
+use woad_identity::client::Clients;
+use woad_identity::domain;
+use woad_identity::user::{Provenance, Users};
+
+/// A person of the state, or one that a test case makes up.
+#[derive(Clone, Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub(crate) struct Subject {
+    /// The `sub` that the application knows.
+    pub(crate) id: String,
+    /// Their attributes, and `userName` and `email`.
+    pub(super) attributes: BTreeMap<String, String>,
+    /// By full name.
+    pub(super) groups: Vec<String>,
+    /// Their roles in this application.
+    pub(super) roles: Vec<String>,
+}
+
+impl Subject {
+    /// A person as this client's policies see them now; `None`: they may do nothing.
+    pub(crate) fn of(
+        read: &impl Read,
+        client: &Stored<Clients>,
+        person: &Stored<Users>,
+    ) -> Result<Option<Self>, Abort> {
+        if !domain::user::may_act(read, person)? {
+            return Ok(None);
+        }
+        let ((realm, id), row) = (&person.key, &person.row);
+        // What people have written themselves gives no rights, and no attribute stands in for a name or an address.
+        let own = Provenance::Themselves.stored();
+        let given = row.attributes.iter().filter(|one| one.provenance != own && one.name != "email");
+        let mut attributes: BTreeMap<String, String> = given.map(|one| (one.name.clone(), one.value.clone())).collect();
+        attributes.insert("userName".to_owned(), row.user_name.clone());
+        let email = row.primary_email().filter(|email| email.verified || email.provenance != own);
+        attributes.extend(email.map(|email| ("email".to_owned(), email.value.clone())));
+        let held = Catalogues::new(read, realm).held_by(*id, &|application| application == client.key.1.as_str())?;
+        Ok(Some(Self {
+            id: domain::client::subject(read, client, *id)?.to_string(),
+            attributes,
+            groups: domain::group::groups_of(read, realm, *id)?.into_iter().map(|group| group.full_name).collect(),
+            roles: held.iter().map(|held| held.role.name().to_owned()).collect(),
+        }))
+    }
+}

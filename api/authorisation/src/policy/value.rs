@@ -1,0 +1,74 @@
+//! Values of a question as Cedar takes them. The schema says what each is: no value makes itself an entity by its form.
+
+use std::collections::BTreeMap;
+use std::str::FromStr as _;
+
+use cedar_policy::{EntityId, EntityTypeName, EntityUid, RestrictedExpression};
+use serde_json::{Map, Value};
+
+/// Attributes by name.
+pub(super) type Shape = BTreeMap<String, Type>;
+
+/// A type that a schema declares.
+#[derive(Clone, Debug)]
+pub(super) enum Type {
+    String,
+    Long,
+    Bool,
+    Set(Box<Type>),
+    Record(Shape),
+    /// Given by its id.
+    Entity(EntityTypeName),
+    /// `ipaddr`, `decimal`, `datetime` or `duration`, given as text.
+    Extension(fn(&str) -> RestrictedExpression),
+}
+
+pub(super) fn uid(kind: &EntityTypeName, id: &str) -> EntityUid {
+    EntityUid::from_type_name_and_id(kind.clone(), EntityId::new(id))
+}
+
+pub(super) fn type_name(name: &str) -> Result<EntityTypeName, String> {
+    EntityTypeName::from_str(name).map_err(|error| error.to_string())
+}
+
+impl Type {
+    /// `None`: the value is of another type.
+    fn of_json(&self, value: &Value) -> Option<RestrictedExpression> {
+        Some(match self {
+            Self::String => RestrictedExpression::new_string(value.as_str()?.to_owned()),
+            Self::Long => RestrictedExpression::new_long(value.as_i64()?),
+            Self::Bool => RestrictedExpression::new_bool(value.as_bool()?),
+            Self::Set(of) => RestrictedExpression::new_set(
+                value.as_array()?.iter().map(|one| of.of_json(one)).collect::<Option<Vec<_>>>()?,
+            ),
+            Self::Record(shape) => {
+                RestrictedExpression::new_record(attributes(shape, value.as_object()?).ok()?).ok()?
+            }
+            Self::Entity(kind) => RestrictedExpression::new_entity_uid(uid(kind, value.as_str()?)),
+            Self::Extension(make) => make(value.as_str()?),
+        })
+    }
+
+    /// The same for a person's attribute, which is text. A set has commas between its values.
+    pub(super) fn of_text(&self, text: &str) -> Option<RestrictedExpression> {
+        match self {
+            Self::Long => text.trim().parse().ok().map(RestrictedExpression::new_long),
+            Self::Bool => text.trim().to_ascii_lowercase().parse().ok().map(RestrictedExpression::new_bool),
+            Self::Set(of) => {
+                let all = text.split(',').map(str::trim).filter(|one| !one.is_empty()).map(|one| of.of_text(one));
+                all.collect::<Option<Vec<_>>>().map(RestrictedExpression::new_set)
+            }
+            Self::String | Self::Record(_) | Self::Entity(_) | Self::Extension(_) => self.of_json(&text.into()),
+        }
+    }
+}
+
+/// The members that a shape declares; others are ignored, as AuthZEN asks. The error is the name of one of another type.
+pub(super) fn attributes<'a>(
+    shape: &'a Shape,
+    given: &Map<String, Value>,
+) -> Result<Vec<(String, RestrictedExpression)>, &'a str> {
+    let present =
+        shape.iter().filter_map(|(name, kind)| Some((name, kind, given.get(name).filter(|value| !value.is_null())?)));
+    present.map(|(name, kind, value)| Ok((name.clone(), kind.of_json(value).ok_or(name.as_str())?))).collect()
+}

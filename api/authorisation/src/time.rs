@@ -1,0 +1,21 @@
+//! Times as reports and events write them.
+
+use ::time::OffsetDateTime;
+use ::time::macros::format_description;
+use serde_json::Value;
+
+pub(crate) const DAY_MS: u64 = 86_400_000;
+
+/// A moment in RFC 3339's form, to the second, in UTC; null for zero.
+pub(crate) fn moment(ms: u64) -> Value {
+    let at = i64::try_from(ms / 1000)
+        .ok()
+        .filter(|_| ms != 0)
+        .and_then(|seconds| OffsetDateTime::from_unix_timestamp(seconds).ok());
+    at.and_then(|at| at.format(format_description!("[year]-[month]-[day]T[hour]:[minute]:[second]Z")).ok()).into()
+}
+
+/// A day by its number, as `2027-01-31`.
+pub(crate) fn day(number: u32) -> Value {
+    moment(u64::from(number) * DAY_MS).as_str().and_then(|at| at.split('T').next()).into()
+}
