@@ -26,3 +26,5 @@ mod waiting;
 
 pub use offered::{OfferedGroup, offered_groups};
 pub use waiting::Waiting;
+
+pub use receivers::receivers;

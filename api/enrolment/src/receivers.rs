@@ -7,7 +7,8 @@ use woad_identity::user::Users;
 use crate::letter::To;
 
 /// Where mails to them go. If it is the administrators' affair alone, the realm may have an office for it.
-pub(crate) fn receivers(realm: &Stored<Realms>, people: &[Stored<Users>]) -> Vec<To> {
+#[must_use]
+pub fn receivers(realm: &Stored<Realms>, people: &[Stored<Users>]) -> Vec<To> {
     let office = &realm.row.requests_mail;
     if !office.is_empty() && people.iter().all(|person| person.row.administrator) {
         return vec![To { address: office.clone(), ..To::default() }];

@@ -115,7 +115,8 @@ async fn edge(answers: Arc<Answers>, metrics: Metrics, request: Request, next: N
     context.presented.ended(response.status());
     protect(response.headers_mut());
     if let Ok(id) = HeaderValue::from_str(&context.id) {
-        response.headers_mut().insert(REQUEST_ID, id);
+        // AuthZEN sends the caller's own back.
+        response.headers_mut().entry(REQUEST_ID).or_insert(id);
     }
     let routed = response.extensions().get::<Routed>().map_or("other", |routed| routed.0);
     let route = route.as_ref().map_or(routed, |route| single(route.as_str()));

@@ -48,6 +48,7 @@ mod route;
 pub mod server;
 pub mod services;
 pub mod session_cookie;
+mod steps;
 mod walk;
 
 #[cfg(test)]
@@ -80,6 +81,7 @@ pub use page::{ErrorPage, OwnFormCall, PageCall, PageFault, PageRenderer, Parame
 pub use passwords::{PasswordPool, PoolError, Turn};
 pub use route::{Requirement, Requires, Route, Routes};
 pub use services::{Random, Services, SystemRandom};
+pub use steps::{Pace, in_steps};
 pub use walk::walk;
 pub use woad_admission::Network;
 

@@ -9,7 +9,7 @@ use parking_lot::Mutex;
 use raft_store_core::{Done, Freshness, Request, Store, StoreError, Stored, Tx, TxDecision, View};
 use woad_admission::{Rates, Throttle};
 use woad_identity::RealmId;
-use woad_identity::figures::Figures;
+use woad_identity::figures::{ByClient, Figures};
 use woad_identity::keys::KeyCache;
 use woad_identity::realm::{HostName, Realms};
 use woad_identity::refusal::Refusals;
@@ -90,6 +90,8 @@ pub struct Parts {
     pub uses: Arc<Uses>,
     /// Sign-ins and tokens, until they are written down.
     pub figures: Arc<Figures>,
+    /// The same for the tokens of each client.
+    pub tokens_by_client: Arc<ByClient>,
     /// How the cluster fares; `None`: this store belongs to none.
     pub cluster: Option<Arc<dyn ClusterNews>>,
     /// The realms of the hosts that were asked for lately.
@@ -141,6 +143,7 @@ impl Services {
             refusals: Arc::default(),
             uses: Arc::default(),
             figures: Arc::default(),
+            tokens_by_client: Arc::default(),
             cluster: None,
             hosts: Arc::default(),
             readings: Arc::default(),

@@ -21,11 +21,14 @@ pub enum Purpose {
     IdentityManagers,
     /// The metadata of federations, which are large.
     Metadata,
+    /// A realm's events and people, for the systems that administrators have set up.
+    Receivers,
 }
 
 impl Purpose {
     /// All of them.
-    pub const ALL: [Self; 4] = [Self::ClientKeys, Self::Webhooks, Self::IdentityManagers, Self::Metadata];
+    pub const ALL: [Self; 5] =
+        [Self::ClientKeys, Self::Webhooks, Self::IdentityManagers, Self::Metadata, Self::Receivers];
 
     /// Requests that may be under way at once.
     #[must_use]
@@ -33,7 +36,7 @@ impl Purpose {
         match self {
             Self::ClientKeys | Self::Metadata => 8,
             Self::Webhooks => 16,
-            Self::IdentityManagers => 32,
+            Self::IdentityManagers | Self::Receivers => 32,
         }
     }
 
@@ -44,6 +47,8 @@ impl Purpose {
             Self::ClientKeys | Self::Webhooks | Self::Metadata => 2,
             // Administrators name them, and everybody's sign-in may go through one.
             Self::IdentityManagers => 16,
+            // Each has one request at a time, and several may be at one server.
+            Self::Receivers => 8,
         }
     }
 
@@ -54,7 +59,7 @@ impl Purpose {
             // Somebody waits for it.
             Self::ClientKeys | Self::IdentityManagers => Duration::from_secs(5),
             // As long as the Standard Webhooks specification gives receivers.
-            Self::Webhooks => Duration::from_secs(15),
+            Self::Webhooks | Self::Receivers => Duration::from_secs(15),
             // A hundred megabytes over a slow line.
             Self::Metadata => Duration::from_secs(300),
         }
@@ -63,7 +68,7 @@ impl Purpose {
 
 /// See the module's documentation.
 pub(crate) struct Slots {
-    purposes: [Arc<Semaphore>; 4],
+    purposes: [Arc<Semaphore>; 5],
     /// Of each server that is being asked. Names cost nothing, so servers are told apart by their address.
     servers: Mutex<HashMap<(Purpose, Source), Arc<Semaphore>>>,
 }
@@ -87,12 +92,13 @@ impl Slots {
         let server = addresses.first().map_or(Source::Local, |address| Source::of(address.ip()));
         // Closed only with the process.
         let server = self.of(purpose, server).acquire_owned().await.map_err(io::Error::other)?;
-        let [client_keys, webhooks, identity_managers, metadata] = &self.purposes;
+        let [client_keys, webhooks, identity_managers, metadata, receivers] = &self.purposes;
         let all = match purpose {
             Purpose::ClientKeys => client_keys,
             Purpose::Webhooks => webhooks,
             Purpose::IdentityManagers => identity_managers,
             Purpose::Metadata => metadata,
+            Purpose::Receivers => receivers,
         };
         let purpose = Arc::clone(all).acquire_owned().await.map_err(io::Error::other)?;
         Ok(Slot { _server: server, _purpose: purpose })

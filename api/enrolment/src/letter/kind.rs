@@ -223,6 +223,8 @@ letters! {
     ClientUnused "client-unused" { "client": "Data portal", "id": "data-portal", "days": 200, "until": "2028-01-14" },
     /// An application was suspended that nobody used; its owners and contacts get it.
     ClientEnded "client-ended" { "client": "Data portal", "id": "data-portal", "kept?": "2028-02-06" },
+    /// A receiver of events was switched off, after days of failures or at its own wish; administrators get it.
+    ReceiverOff "receiver-off" { "receiver": "crm", "answer": "503 Service Unavailable", "link": "https://iam.example.org/access/receivers" },
     /// Many accounts or applications are to be suspended or removed, and an administrator has to agree; at most once a week.
     EndsWaiting "ends-waiting" { "people": 300, "all": 1000, "clients": 0, "realm": "vo" },
 }

@@ -42,7 +42,9 @@ pub(crate) fn may_let_in<'a>(
 
 /// Whether somebody who joins these groups gets a role by them, or by those above. To give roles is the administrators' affair.
 pub(crate) fn give_roles(read: &impl Read, realm: &RealmId, groups: &[GroupId]) -> Result<bool, Abort> {
-    role::are_given_to(read, realm, &with_those_above(read, realm, groups)?)
+    let all = with_those_above(read, realm, groups)?;
+    Ok(role::are_given_to(read, realm, &all)?
+        || !woad_identity::domain::app_role::of_groups(read, realm, &all)?.is_empty())
 }
 
 fn with_those_above(read: &impl Read, realm: &RealmId, groups: &[GroupId]) -> Result<Vec<GroupId>, Abort> {

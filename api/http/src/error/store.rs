@@ -32,7 +32,7 @@ impl Unavailable {
         ..Self::new("identity-manager", "The identity manager does not answer, nothing happened")
     };
     /// A resource that should always be available is not: randomness, a thread.
-    pub(crate) const NOT_NOW: Self = Self::new("unavailable", "Not possible now, nothing happened");
+    pub const NOT_NOW: Self = Self::new("unavailable", "Not possible now, nothing happened");
 }
 
 impl Unavailable {

@@ -1,0 +1,97 @@
+//! Who would gain or lose what by a change of policies. Everybody who may act now is asked about; nothing is written.
+
+use raft_store_core::{Abort, View};
+use serde_json::Value;
+use woad_identity::access::Right;
+use woad_identity::policy::{Draft, PolicyFields, PolicyId};
+use woad_identity::scope::Scope;
+use woad_identity::step::NoStep;
+use woad_identity::token::ScopeTrial;
+use woad_identity::user::Users;
+use woad_identity::{Caller, RealmId, domain, realm};
+
+use super::table::{Columns, Report, Row, about, each_person};
+use crate::policy::{Checked, Engine, Question, Subject};
+use crate::refused::{Done, Refused};
+
+const COLUMNS: Columns = &["user_id", "user_name", "gains", "loses"];
+/// Questions that are asked about each person.
+const MAX_QUESTIONS: usize = 100;
+
+fn row(person: &raft_store_core::Stored<Users>, changes: [Vec<String>; 2]) -> Vec<Row> {
+    if changes.iter().all(Vec::is_empty) {
+        Vec::new()
+    } else {
+        vec![about(person).into_iter().chain(changes.map(Value::from)).collect()]
+    }
+}
+
+/// Tries a scope policy: a new one, another in the place of `old`, or the deletion of `old`.
+pub fn of_scope_policy(
+    view: &View<'_>,
+    realm: &RealmId,
+    change: (Option<PolicyId>, Option<&PolicyFields>),
+    after: Option<&str>,
+    caller: &Caller,
+) -> Done<Report> {
+    let draft = Draft::new(view, realm, change, caller)?.map_err(|refused| NoStep::Refused(refused.into()))?;
+    let trial = ScopeTrial::new(view, &realm::get(view, realm)?.ok_or_else(|| Abort::corrupt("realm"))?, draft)?;
+    let step = each_person(move |view, realm, person| {
+        if !domain::user::may_act(view, &person)? {
+            return Ok(Vec::new());
+        }
+        let changes = trial.of(view, realm, person.clone())?;
+        Ok(row(&person, changes.map(|scopes| scopes.iter().map(Scope::to_string).collect())))
+    });
+    Ok(Report::new((realm, caller, Right::ReadRealm), COLUMNS, step, after))
+}
+
+/// An application's policies before and after a change, and what they are asked.
+#[derive(Debug)]
+pub struct PolicyTrial {
+    before: Engine,
+    after: Engine,
+    questions: Vec<Question>,
+}
+
+impl PolicyTrial {
+    /// Without questions, those of the test cases are asked, and those that the scopes of the changed policies name. Slow: not for a
+    /// thread that serves requests.
+    pub fn new(checked: Checked, given: &[Question]) -> Result<Self, Refused> {
+        let (before, after, mut questions) = (checked.before.compile()?, checked.engine, Vec::new());
+        let found = || {
+            [checked.questions, after.questions_beyond(Some(&before)), before.questions_beyond(Some(&after))].concat()
+        };
+        for question in if given.is_empty() { found() } else { given.to_vec() } {
+            if !questions.contains(&question) {
+                questions.push(question);
+            }
+            if questions.len() > MAX_QUESTIONS {
+                return Err(Refused::Limit(MAX_QUESTIONS, "questions in a dry run: name those that matter"));
+            }
+        }
+        Ok(Self { before, after, questions })
+    }
+
+    /// Begins to ask them about everybody.
+    #[must_use]
+    pub fn begin(self, realm: &RealmId, client: &str, after: Option<&str>, caller: &Caller) -> Report {
+        let id = woad_identity::ClientId::parse(client.trim()).ok();
+        let step = each_person(move |view, realm, person| {
+            let client = id.as_ref().map(|id| domain::client::get(view, &realm.key, id)).transpose()?;
+            let Some(client) = client.flatten() else { return Ok(Vec::new()) };
+            let Some(subject) = Subject::of(view, &client, &person)? else { return Ok(Vec::new()) };
+            let (mut gains, mut loses) = (Vec::new(), Vec::new());
+            for question in &self.questions {
+                let words = || format!("{} {}:{}", question.action, question.resource.kind, question.resource.id);
+                match (self.before.permits(&subject, question), self.after.permits(&subject, question)) {
+                    (false, true) => gains.push(words()),
+                    (true, false) => loses.push(words()),
+                    _ => {}
+                }
+            }
+            Ok(row(&person, [gains, loses]))
+        });
+        Report::new((realm, caller, Right::ReadRealm), COLUMNS, step, after)
+    }
+}

@@ -1,0 +1,148 @@
+//! Beginning a campaign, and the campaigns that there are.
+
+use raft_store_core::{Evaluated, Level, Read, Stored, Tx, View};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use woad_identity::access::{self, Right};
+use woad_identity::review::{Review, Reviews};
+use woad_identity::{Caller, GroupId, RealmId, domain, text};
+
+use crate::find;
+use crate::refused::{Done, Refused};
+use crate::time::DAY_MS;
+
+const MAX_REVIEWS: usize = 1_000;
+const MAX_NAME: usize = 100;
+const MAX_DAYS: u64 = 366;
+/// How long a campaign is kept after its end: until the next yearly audit has seen it.
+const KEPT_MS: u64 = 400 * DAY_MS;
+
+/// A campaign to be.
+#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields, default)]
+pub struct NewReview {
+    /// What it is called.
+    pub name: String,
+    /// The client whose roles are reviewed, by administrators. Without it and a group: the roles of the realm.
+    pub application: Option<String>,
+    /// The group whose members are reviewed, also by its managers.
+    pub group: Option<String>,
+    /// Until when, ms since 1970.
+    pub ends_ms: u64,
+    /// Whether what nobody has confirmed by then is withdrawn.
+    pub withdraw_unanswered: bool,
+}
+
+pub(super) fn group_of(review: &Review) -> Option<GroupId> {
+    find::id(&review.group).map(GroupId)
+}
+
+/// Begins a campaign. Answers with its number.
+pub fn create(tx: &mut Tx<'_>, realm: &RealmId, new: &NewReview, caller: &Caller) -> Done<u64> {
+    let allowed = find::may(tx, realm, caller, Right::Administer)?;
+    let (name, now) = (text::trimmed(&new.name).to_owned(), tx.now().0);
+    text::check(&name, 1, MAX_NAME).map_err(|fault| Refused::field("name", fault))?;
+    if !(now + 1..=now + MAX_DAYS * DAY_MS).contains(&new.ends_ms) {
+        return Refused::field("ends_ms", format!("a campaign ends within the next {MAX_DAYS} days")).stop();
+    }
+    let (application, group) = match (&new.application, &new.group) {
+        (Some(_), Some(_)) => {
+            return Refused::field("group", "a campaign is about an application or about a group").stop();
+        }
+        (Some(id), None) => (find::client(tx, realm, id)?.key.1.to_string(), Vec::new()),
+        (None, Some(name)) => (String::new(), find::group(tx, realm, name)?.0.to_vec()),
+        (None, None) => (String::new(), Vec::new()),
+    };
+    let others = Evaluated::of(tx).before().scan::<Reviews>(realm, None, MAX_REVIEWS)?;
+    if others.len() >= MAX_REVIEWS {
+        return Refused::Limit(MAX_REVIEWS, "campaigns").stop();
+    }
+    let (number, ends_ms) = (others.last().map_or(1, |last| last.key.1 + 1), new.ends_ms);
+    let withdraws_unanswered = new.withdraw_unanswered;
+    let row = Review {
+        name,
+        application,
+        group,
+        withdraws_unanswered,
+        created_ms: now,
+        ends_ms,
+        kept_until_ms: ends_ms + KEPT_MS,
+        ..Review::default()
+    };
+    // It conflicts with another that takes this number, and is then evaluated again.
+    let _ = tx.insert::<Reviews>((realm.clone(), number), row)?;
+    let changes = json!({ "ends_ms": ends_ms, "withdraws_unanswered": withdraws_unanswered });
+    domain::record(tx, &allowed, "review.create", &number.to_string(), changes)?;
+    Ok(number)
+}
+
+fn reading(review: &Review) -> Right {
+    group_of(review).map_or(Right::ReadRealm, Right::ReadGroup)
+}
+
+/// The right that it takes to answer.
+pub(super) fn answering(review: &Review) -> Right {
+    group_of(review).map_or(Right::Administer, Right::ManageGroup)
+}
+
+/// A campaign, for whoever may see what it is about.
+pub(crate) fn readable(read: &impl Read, realm: &RealmId, number: u64, caller: &Caller) -> Done<Stored<Reviews>> {
+    find::may(read, realm, caller, Right::ReadGroups)?;
+    let review = read.get::<Reviews>(&(realm.clone(), number))?.ok_or(Refused::NoReview)?;
+    access::may(read, realm, caller, reading(&review.row))?;
+    Ok(review)
+}
+
+/// A campaign.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+pub struct ReviewView {
+    /// Its number.
+    pub id: u64,
+    /// What it is called.
+    pub name: String,
+    /// The client whose roles are reviewed.
+    pub application: Option<String>,
+    /// The full name of the group whose members are.
+    pub group: Option<String>,
+    /// `collecting`, `open` or `closed`.
+    pub state: &'static str,
+    /// Until when it takes answers, ms since 1970.
+    pub ends_ms: u64,
+    /// Whether what nobody has confirmed by then is withdrawn.
+    pub withdraw_unanswered: bool,
+    /// Whether the caller may answer.
+    #[serde(skip)]
+    pub answers: bool,
+}
+
+/// The campaigns that the caller may see, the newest first.
+pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Done<Vec<ReviewView>> {
+    access::may(view, realm, caller, Right::ReadGroups)?;
+    let stored =
+        if view.level() < Level::PEOPLE { Vec::new() } else { view.scan::<Reviews>(realm, None, MAX_REVIEWS)? };
+    let mut all = Vec::new();
+    for Stored { key, row, .. } in stored.into_iter().rev() {
+        if !find::has(view, realm, caller, reading(&row))? {
+            continue;
+        }
+        let state = match row.opened_ms {
+            _ if row.ends_ms <= view.now().0 => "closed",
+            0 => "collecting",
+            _ => "open",
+        };
+        let group = group_of(&row)
+            .map(|id| domain::group::full_name(view, realm, id).map(|name| name.unwrap_or_else(|| id.to_string())));
+        all.push(ReviewView {
+            id: key.1,
+            answers: state == "open" && find::has(view, realm, caller, answering(&row))?,
+            group: group.transpose()?,
+            name: row.name,
+            application: Some(row.application).filter(|id| !id.is_empty()),
+            state,
+            ends_ms: row.ends_ms,
+            withdraw_unanswered: row.withdraws_unanswered,
+        });
+    }
+    Ok(all)
+}

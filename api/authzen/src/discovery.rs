@@ -1,0 +1,35 @@
+//! Where the endpoints are.
+
+use axum::Json;
+use serde_json::{Value, json};
+use woad_http::{PublicCall, Services};
+use woad_identity::discovery::endpoint;
+
+pub(crate) const EVALUATION: &str = "/access/v1/evaluation";
+pub(crate) const EVALUATIONS: &str = "/access/v1/evaluations";
+pub(crate) const SEARCH_SUBJECT: &str = "/access/v1/search/subject";
+pub(crate) const SEARCH_ACTION: &str = "/access/v1/search/action";
+
+/// There is no search for resources: applications keep those.
+pub(crate) async fn decisions(_: Services, call: PublicCall) -> Json<Value> {
+    let issuer = &call.realm.row.issuer;
+    Json(json!({
+        "policy_decision_point": issuer.trim_end_matches('/'),
+        "access_evaluation_endpoint": endpoint(issuer, EVALUATION),
+        "access_evaluations_endpoint": endpoint(issuer, EVALUATIONS),
+        "search_subject_endpoint": endpoint(issuer, SEARCH_SUBJECT),
+        "search_action_endpoint": endpoint(issuer, SEARCH_ACTION),
+    }))
+}
+
+/// Administrators set up the streams, so there is no endpoint that manages them.
+pub(crate) async fn signals(_: Services, call: PublicCall) -> Json<Value> {
+    let issuer = &call.realm.row.issuer;
+    Json(json!({
+        "spec_version": "1_0",
+        "issuer": issuer,
+        "jwks_uri": endpoint(issuer, "/jwk"),
+        "delivery_methods_supported": ["urn:ietf:rfc:8935"],
+        "default_subjects": "ALL",
+    }))
+}

@@ -1,0 +1,24 @@
+//! The OpenID AuthZEN Authorization API 1.0, by which applications ask who may do what, and the metadata of Shared Signals.
+//!
+//! A refusal is a 200 with `decision: false`. Every other status is about the request itself.
+
+mod call;
+mod discovery;
+mod engines;
+mod evaluation;
+mod request;
+mod search;
+
+use woad_http::{Route, Routes, Services, Shape};
+
+/// Every route, with what it requires.
+#[must_use]
+pub fn routes() -> Routes<Services> {
+    Routes::new(Shape::Problem)
+        .with(Route::get("/.well-known/authzen-configuration", discovery::decisions).with_cors())
+        .with(Route::get("/.well-known/ssf-configuration", discovery::signals).with_cors())
+        .with(Route::post(discovery::EVALUATION, evaluation::one))
+        .with(Route::post(discovery::EVALUATIONS, evaluation::several))
+        .with(Route::post(discovery::SEARCH_SUBJECT, search::subjects))
+        .with(Route::post(discovery::SEARCH_ACTION, search::actions))
+}
