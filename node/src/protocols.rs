@@ -7,9 +7,10 @@ use woad_frame::error::Pages;
 use woad_http::{Answers, Routes, Services, Shape, edge};
 
 /// The routes of each protocol.
-fn routes() -> [Routes<Services>; 8] {
+fn routes() -> [Routes<Services>; 9] {
     [
         woad_oauth::routes(),
+        woad_authzen::routes(),
         woad_pages::routes(),
         woad_console::routes(),
         woad_scim::routes(),
@@ -28,7 +29,7 @@ pub fn https(services: Services) -> Router {
         routes().into_iter().map(|routes| routes.into_router(services.clone())).fold(Router::new(), Router::merge);
     let answers = Answers::from(Shape::OAuth).under("/scim", Shape::Scim).under("/voms", Shape::Problem);
     let answers = answers.under("/iam/api/client-registration", Shape::OAuth).under("/iam", Shape::Iam);
-    let answers = answers.with_pages(services.clone());
+    let answers = answers.under("/access/v1", Shape::Problem).with_pages(services.clone());
     edge::wrap_realms(router, answers, metrics, Some(services))
 }
 

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use raft_store_core::{Freshness, Read as _, Request, StoreError, Timestamp};
+use tokio::time::Instant;
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
 use woad_identity::figures;
@@ -12,18 +13,31 @@ const AGAIN: Duration = Duration::from_secs(5);
 /// Realms of one transaction, each a few of the 1024 mutations that it may hold.
 const STEP: usize = 100;
 
+/// How long tokens by client are counted before they are written.
+const BY_CLIENT_EVERY: Duration = Duration::from_secs(3600);
+/// How long a node that stops tries to write them.
+const LAST_WRITE: Duration = Duration::from_millis(300);
+
 /// Runs until told to stop.
 pub(super) async fn run(services: Services, node: u64, stop: CancellationToken) {
+    let mut written = Instant::now();
     loop {
         let began = now(&services).await;
         let pause = began.as_ref().map_or(AGAIN, |now| figures::pause(*now));
         if tokio::time::timeout(pause, stop.cancelled()).await.is_ok() {
+            if let Ok(began) = began {
+                let _ = tokio::time::timeout(LAST_WRITE, write_by_client(&services, figures::day(began))).await;
+            }
             return;
         }
-        if let Ok(began) = began
-            && let Err(error) = write(&services, node, figures::day(began)).await
-        {
+        let Ok(day) = began.map(figures::day) else { continue };
+        if let Err(error) = write(&services, node, day).await {
             tracing::debug!(%error, "sign-ins and tokens were not written down");
+        }
+        let is_over = now(&services).await.is_ok_and(|now| figures::day(now) != day);
+        if is_over || written.elapsed() >= BY_CLIENT_EVERY {
+            write_by_client(&services, day).await;
+            written = Instant::now();
         }
     }
 }
@@ -31,6 +45,21 @@ pub(super) async fn run(services: Services, node: u64, stop: CancellationToken) 
 async fn now(services: &Services) -> Result<Timestamp, StoreError> {
     let request = Request::new("figures");
     Ok(services.store.view(&request, Freshness::Local, |view| Ok(view.now())).await?.answer)
+}
+
+/// Writes down the tokens of each client since the last time.
+async fn write_by_client(services: &Services, day: u32) {
+    for some in services.tokens_by_client.take().chunks(STEP) {
+        match services.store.transact(&Request::new("figures"), |tx| figures::write_by_client(tx, day, some)).await {
+            // It may have been written: better too few than twice.
+            Ok(_) | Err(StoreError::Unknown { .. }) => {}
+            Err(_) => {
+                for (realm, client, tokens) in some {
+                    services.tokens_by_client.add(realm, client, *tokens);
+                }
+            }
+        }
+    }
 }
 
 /// Writes down what was counted since the last time.

@@ -19,7 +19,10 @@ mod logouts;
 mod metrics;
 mod notices;
 mod outbox;
+mod receivers;
 mod restore_drill;
+mod reviews;
+mod role_remains;
 mod signing_keys;
 mod unused_clients;
 mod usage_rules;
@@ -61,6 +64,9 @@ const JOBS: &[Declared] = &[
     declare::<lifecycles::Lifecycles>(),
     declare::<logouts::Logouts>(),
     declare::<directories::Directories>(),
+    declare::<receivers::Receivers>(),
+    declare::<reviews::Reviews>(),
+    declare::<role_remains::RoleRemains>(),
 ];
 
 /// A job of the node that leads. It is made anew each time that a node begins to lead, and knows nothing of earlier times

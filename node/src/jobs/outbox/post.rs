@@ -19,7 +19,7 @@ use crate::jobs::Work;
 /// See the module. There is one for all the times that a node leads.
 pub struct Post {
     pub(super) mail: Option<MailServer>,
-    pub(super) outgoing: Arc<Outgoing>,
+    pub(in crate::jobs) outgoing: Arc<Outgoing>,
     /// Differs from that of the node's earlier processes.
     process: u64,
     lanes: Mutex<Lanes>,

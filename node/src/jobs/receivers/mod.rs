@@ -1,0 +1,103 @@
+//! Tells other systems of events: see [`woad_authorisation::event`]. Each receiver has a task of its own, so a slow one delays no other.
+
+mod provision;
+mod push;
+mod scim_client;
+mod send;
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use raft_store_core::{Freshness, StoreError};
+use tokio_util::task::AbortOnDropHandle;
+use woad_authorisation::event::{self, Key, Kind, Target};
+use woad_http::Pace;
+
+use super::{Job, Work};
+use provision::Passes;
+
+/// What this leader knows of a receiver.
+enum State {
+    Idle(Passes),
+    Sending(AbortOnDropHandle<Passes>),
+}
+
+/// See the module.
+#[derive(Default)]
+pub(super) struct Receivers(BTreeMap<Key, State>);
+
+impl Job for Receivers {
+    const NAME: &'static str = "receivers";
+    const EVERY: Duration = Duration::from_millis(500);
+
+    async fn round(&mut self, work: &Work) {
+        let Ok(due) = work.store().view(&work.request(), Freshness::Local, event::due).await else {
+            return work.failed();
+        };
+        // The task of a deleted receiver ends with what is left here.
+        let mut before = std::mem::take(&mut self.0);
+        for (key, kind, waits) in due.answer {
+            let passes = match before.remove(&key) {
+                Some(State::Sending(task)) if !task.is_finished() => {
+                    self.0.insert(key, State::Sending(task));
+                    continue;
+                }
+                Some(State::Sending(task)) => task.await.unwrap_or_default(),
+                Some(State::Idle(passes)) => passes,
+                None => Passes::default(),
+            };
+            let state = if waits || (kind == Some(Kind::Scim) && passes.is_due()) {
+                State::Sending(AbortOnDropHandle::new(tokio::spawn(serve(work.clone(), key.clone(), passes))))
+            } else {
+                State::Idle(passes)
+            };
+            self.0.insert(key, state);
+        }
+    }
+}
+
+/// Sends until the receiver has everything, or fails.
+async fn serve(work: Work, key: Key, mut passes: Passes) -> Passes {
+    let mut pace = Pace::default();
+    while !work.is_over() {
+        match turn(&work, &key, &mut passes).await {
+            Ok(true) => pace.rest().await,
+            Ok(false) => break,
+            Err(error) => {
+                tracing::warn!(%error, realm = %key.0, receiver = key.1, "events were not sent; it is tried again");
+                work.failed();
+                break;
+            }
+        }
+    }
+    passes
+}
+
+/// Sends for a second or so, and moves the bookmark. Says whether there may be more.
+async fn turn(work: &Work, key: &Key, passes: &mut Passes) -> Result<bool, StoreError> {
+    let request = work.request();
+    let opened = work.store().view(&request, Freshness::Local, |view| {
+        let Some(target) = Target::open(view, key)? else { return Ok(None) };
+        Ok(Some((target.events(view)?, target, raft_store_core::Read::now(view))))
+    });
+    let Some((events, target, now)) = opened.await?.answer else { return Ok(false) };
+    let attempt = match target.kind {
+        Kind::Scim => provision::turn(work, (&target, now), &events, passes).await?,
+        Kind::Webhook | Kind::Ssf => push::turn(work, &target, &events).await?,
+    };
+    if attempt.failure.is_some() {
+        work.failed();
+        // The answer may name a person: it is shown to administrators, and not logged.
+        if target.bookmark.failures == 0 {
+            tracing::warn!(realm = %key.0, receiver = key.1, "a receiver does not take events; woadctl receiver list shows why");
+        }
+    }
+    if attempt.is_idle(&target) {
+        return Ok(passes.is_under_way());
+    }
+    let (Ok(random), caller) = (work.services.random(), work.caller()) else { return Ok(false) };
+    work.store().transact(&work.request(), |tx| event::advance(tx, &target, &attempt, random, &caller)).await?;
+    // What was of no interest can wait for the next round, which saves writes in a busy realm.
+    Ok(attempt.failure.is_none()
+        && (attempt.delivered != 0 || events.len() == event::EVENTS_AT_ONCE || passes.is_under_way()))
+}

@@ -1,0 +1,65 @@
+//! Posts events one after the other: webhooks and Security Event Tokens.
+
+use std::time::{Instant, SystemTime, UNIX_EPOCH};
+
+use axum::http::{HeaderMap, HeaderName, HeaderValue, Method};
+use raft_store_core::{Freshness, StoreError};
+use woad_authorisation::event::{Attempt, Kind, Message, Target, Told};
+use woad_outgoing::signature;
+
+use super::send::{TURN, headers, send, words};
+use crate::jobs::Work;
+
+/// With those of the Standard Webhooks specification, for a webhook. Receivers compare the time with their own wall clock.
+fn signed(target: &Target, message: &Message) -> HeaderMap {
+    let mut all = headers(target, message.media);
+    if target.kind == Kind::Webhook {
+        let seconds = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default().as_secs();
+        let signatures: Vec<String> =
+            target.keys().map(|key| signature(key, &message.id, seconds, message.body.as_bytes())).collect();
+        let own = [
+            ("webhook-id", message.id.clone()),
+            ("webhook-timestamp", seconds.to_string()),
+            ("webhook-signature", signatures.join(" ")),
+        ];
+        all.extend(
+            own.into_iter()
+                .filter_map(|(name, value)| Some((HeaderName::from_static(name), HeaderValue::try_from(value).ok()?))),
+        );
+    }
+    all
+}
+
+pub(super) async fn turn(work: &Work, target: &Target, events: &[Told]) -> Result<Attempt, StoreError> {
+    let (mut attempt, began, keys) = (Attempt::at(target), Instant::now(), &work.services.keys);
+    for event in events {
+        let message = work
+            .store()
+            .view(&work.request(), Freshness::Local, |view| target.message(view, keys, event))
+            .await?
+            .answer;
+        attempt.failure = match message {
+            Ok(None) => None,
+            Ok(Some(message)) => {
+                match send(work, (Method::POST, target.url()), signed(target, &message), message.body).await {
+                    Ok(answer) if answer.status.is_success() => {
+                        attempt.delivered += 1;
+                        work.done();
+                        None
+                    }
+                    Ok(answer) => Some(words(&answer)),
+                    Err(why) => Some(why),
+                }
+            }
+            Err(why) => Some(why.to_owned()),
+        };
+        if attempt.failure.is_some() {
+            break;
+        }
+        attempt.position = event.position;
+        if began.elapsed() >= TURN || work.is_over() {
+            break;
+        }
+    }
+    Ok(attempt)
+}

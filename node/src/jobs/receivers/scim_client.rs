@@ -1,0 +1,134 @@
+//! Makes a SCIM service have one person as wanted (RFC 7644).
+
+use axum::http::{Method, StatusCode};
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
+use serde_json::Value;
+use woad_authorisation::event::Target;
+use woad_authorisation::event::scim::{Outcome, Task, Wanted};
+use woad_outgoing::Answer;
+
+use super::send::{headers, send, words};
+use crate::jobs::Work;
+
+/// Answers that are about this person. Any other failure is the service's, and everybody waits.
+const REFUSALS: [StatusCode; 4] =
+    [StatusCode::BAD_REQUEST, StatusCode::CONFLICT, StatusCode::PAYLOAD_TOO_LARGE, StatusCode::UNPROCESSABLE_ENTITY];
+
+pub(super) struct Service<'a> {
+    pub(super) work: &'a Work,
+    pub(super) target: &'a Target,
+}
+
+fn encoded(text: &str) -> String {
+    utf8_percent_encode(text, NON_ALPHANUMERIC).to_string().replace("%2D", "-")
+}
+
+fn json(answer: &Answer) -> Result<Value, String> {
+    let body = serde_json::from_slice(&answer.body).ok().filter(Value::is_object);
+    body.filter(|_| answer.status.is_success()).ok_or_else(|| words(answer))
+}
+
+fn id_of(resource: &Value) -> Option<String> {
+    resource.get("id")?.as_str().filter(|id| (1..=256).contains(&id.len())).map(str::to_owned)
+}
+
+fn outcome(answer: &Answer, done: Outcome) -> Result<Outcome, String> {
+    match answer.status {
+        status if status.is_success() => Ok(done),
+        status if REFUSALS.contains(&status) => Ok(Outcome::Refused(words(answer))),
+        _ => Err(words(answer)),
+    }
+}
+
+impl Service<'_> {
+    async fn ask(&self, method: Method, below: &str, body: Option<&Value>) -> Result<Answer, String> {
+        let url = format!("{}/Users{below}", self.target.url().trim_end_matches('/'));
+        send(
+            self.work,
+            (method, &url),
+            headers(self.target, "application/scim+json"),
+            body.map(Value::to_string).unwrap_or_default(),
+        )
+        .await
+    }
+
+    /// The id of the person whom we have sent before. Never by user name: that may be somebody else there.
+    async fn find(&self, task: &Task) -> Result<Option<String>, String> {
+        let filter = encoded(&format!("externalId eq \"{}\"", task.external_id));
+        let answer = self.ask(Method::GET, &format!("?filter={filter}"), None).await?;
+        // It can't search for that.
+        if [StatusCode::BAD_REQUEST, StatusCode::NOT_IMPLEMENTED].contains(&answer.status) {
+            return Ok(None);
+        }
+        let found = json(&answer)?;
+        // Some ignore the filter.
+        let is_meant = |one: &&Value| one.get("externalId").is_some_and(|id| *id == task.external_id);
+        Ok(found.get("Resources").and_then(Value::as_array).into_iter().flatten().find(is_meant).and_then(id_of))
+    }
+
+    /// `None`: the service has nobody of this id.
+    async fn replace(&self, id: String, resource: &Value) -> Result<Option<Outcome>, String> {
+        let answer = self.ask(Method::PUT, &format!("/{}", encoded(&id)), Some(resource)).await?;
+        if answer.status == StatusCode::NOT_FOUND { Ok(None) } else { outcome(&answer, Outcome::Taken(id)).map(Some) }
+    }
+
+    async fn create(&self, task: &Task, resource: &Value) -> Result<Outcome, String> {
+        let answer = self.ask(Method::POST, "", Some(resource)).await?;
+        if answer.status.is_success() {
+            return id_of(&json(&answer)?)
+                .map(Outcome::Taken)
+                .ok_or_else(|| format!("{}, without an id", answer.status));
+        }
+        if answer.status == StatusCode::CONFLICT
+            && let Some(id) = self.find(task).await?
+            && let Some(done) = self.replace(id, resource).await?
+        {
+            return Ok(done);
+        }
+        outcome(&answer, Outcome::Absent)
+    }
+
+    /// By GET and PUT, which every service has. Whoever has left gets none of their newer data there.
+    async fn switch_off(&self, id: String) -> Result<Outcome, String> {
+        let answer = self.ask(Method::GET, &format!("/{}", encoded(&id)), None).await?;
+        if answer.status == StatusCode::NOT_FOUND {
+            return Ok(Outcome::Absent);
+        }
+        let mut resource = json(&answer)?;
+        if resource.as_object_mut().and_then(|all| all.insert("active".to_owned(), false.into()))
+            == Some(Value::Bool(false))
+        {
+            return Ok(Outcome::Taken(id));
+        }
+        Ok(self.replace(id, &resource).await?.unwrap_or(Outcome::Absent))
+    }
+
+    /// What became of the person, or why the service does not work.
+    pub(super) async fn run(&self, task: &Task) -> Result<Outcome, String> {
+        let known = match &task.remote_id {
+            // An earlier attempt may have arrived.
+            Some(id) if id.is_empty() => self.find(task).await?,
+            known => known.clone(),
+        };
+        match (&task.wanted, known) {
+            (Wanted::Active(resource), Some(id)) => match self.replace(id, resource).await? {
+                Some(done) => Ok(done),
+                None => self.create(task, resource).await,
+            },
+            (Wanted::Active(resource), None) => self.create(task, resource).await,
+            (Wanted::Off, Some(id)) => self.switch_off(id).await,
+            (Wanted::Gone, Some(id)) => {
+                let answer = self.ask(Method::DELETE, &format!("/{}", encoded(&id)), None).await?;
+                match answer.status {
+                    StatusCode::NOT_FOUND => Ok(Outcome::Absent),
+                    // Some services delete nobody.
+                    StatusCode::METHOD_NOT_ALLOWED | StatusCode::NOT_IMPLEMENTED => {
+                        self.switch_off(id).await.map(|_| Outcome::Absent)
+                    }
+                    _ => outcome(&answer, Outcome::Absent),
+                }
+            }
+            (Wanted::Off | Wanted::Gone, None) => Ok(Outcome::Absent),
+        }
+    }
+}

@@ -1,0 +1,48 @@
+//! One request to a receiver.
+
+use std::time::Duration;
+
+use axum::http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
+use axum::http::{HeaderMap, HeaderValue, Method};
+use woad_authorisation::event::Target;
+use woad_outgoing::{Answer, Call, Purpose, Trust};
+
+use crate::jobs::Work;
+
+/// For how long a receiver is sent to before its bookmark is moved: what it may get twice after a crash.
+pub(super) const TURN: Duration = Duration::from_secs(1);
+/// Bytes of an answer.
+const LONGEST: usize = 1024 * 1024;
+
+/// The headers of a request with a body of this type, and the receiver's token.
+pub(super) fn headers(target: &Target, media: &'static str) -> HeaderMap {
+    let accepted = HeaderValue::from_static("application/scim+json, application/json");
+    let mut headers = HeaderMap::from_iter([(CONTENT_TYPE, HeaderValue::from_static(media)), (ACCEPT, accepted)]);
+    if let Some(mut token) = target.authorization().and_then(|token| HeaderValue::from_str(&token).ok()) {
+        token.set_sensitive(true);
+        headers.insert(AUTHORIZATION, token);
+    }
+    headers
+}
+
+/// The answer, whatever its status, or why there was none.
+pub(super) async fn send(
+    work: &Work,
+    (method, url): (Method, &str),
+    headers: HeaderMap,
+    body: String,
+) -> Result<Answer, String> {
+    let call = Call { method, url, headers, body: body.into(), longest: LONGEST, trust: Trust::default() };
+    work.post.outgoing.call(Purpose::Receivers, call).await.map_err(|error| error.to_string())
+}
+
+/// The status and first line of an answer; of a SCIM error, its detail.
+pub(super) fn words(answer: &Answer) -> String {
+    let detail = serde_json::from_slice::<serde_json::Value>(&answer.body)
+        .ok()
+        .and_then(|body| Some(body.get("detail")?.as_str()?.to_owned()));
+    let text =
+        detail.unwrap_or_else(|| String::from_utf8_lossy(answer.body.get(..1024).unwrap_or(&answer.body)).into_owned());
+    let first = text.lines().find(|line| !line.trim().is_empty());
+    first.map_or_else(|| answer.status.to_string(), |line| format!("{}: {line}", answer.status))
+}

@@ -1,0 +1,42 @@
+//! Makes the lists of review campaigns, and does what follows from their ends.
+
+use std::time::Duration;
+
+use raft_store_core::{Freshness, StoreError};
+use woad_authorisation::review;
+
+use super::{Job, Work};
+
+/// See the module.
+#[derive(Default)]
+pub(super) struct Reviews;
+
+impl Job for Reviews {
+    const NAME: &'static str = "reviews";
+    const EVERY: Duration = Duration::from_secs(2);
+
+    async fn round(&mut self, work: &Work) {
+        if let Err(error) = all(work).await {
+            tracing::warn!(%error, "a review campaign did not go on; it is tried again");
+            work.failed();
+        }
+    }
+}
+
+async fn all(work: &Work) -> Result<(), StoreError> {
+    for campaign in work.store().view(&work.request(), Freshness::Local, review::due).await?.answer {
+        let (mut cursor, caller) = (None, work.caller());
+        while !work.is_over() {
+            cursor = work
+                .store()
+                .transact(&work.request(), |tx| review::step(tx, &campaign, cursor.as_ref(), &caller))
+                .await?
+                .answer;
+            work.done();
+            if cursor.is_none() {
+                break;
+            }
+        }
+    }
+    Ok(())
+}
