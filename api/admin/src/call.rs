@@ -14,7 +14,7 @@ use woad_http::{BodyError, Incoming, Problem, Rejection, Requirement, Requires, 
 use woad_identity::access::{self, Right, Seen};
 use woad_identity::realm::{self, Realms};
 use woad_identity::refusal::RefusalKind;
-use woad_identity::step::{self, Stop};
+use woad_identity::step::{self, NoStep, Stop};
 use woad_identity::{Caller, ClientId, RealmId};
 use woad_wire::{Body, Endpoint, Nothing};
 
@@ -188,6 +188,11 @@ impl ClusterCall {
         self.query.iter().find(|(known, value)| known == name && !value.is_empty()).map(|(_, value)| value.as_str())
     }
 
+    /// The value of a query parameter that has to be there.
+    pub(crate) fn required(&self, name: &str) -> Result<&str, Problem> {
+        self.text(name).ok_or_else(|| bad(format!("The parameter `{name}` is missing")))
+    }
+
     /// A query parameter as a number; `default` if it is missing or empty.
     pub(crate) fn number(&self, name: &str, default: u64) -> Result<u64, Problem> {
         let wrong = || bad(format!("{name} must be a whole number"));
@@ -275,6 +280,26 @@ impl ClusterCall {
         look: impl FnMut(&View<'_>) -> Result<T, Stop<Problem>> + Send,
     ) -> Result<T, Problem> {
         self.view(self.freshness(), look).await
+    }
+
+    /// Reads by one function of the domain, which is given the realm in the path.
+    pub(crate) async fn ask<T: Send>(
+        &self,
+        look: impl Fn(&View<'_>, &RealmId) -> Result<T, NoStep> + Send + Sync,
+    ) -> Result<T, Problem> {
+        self.read(|view| Ok(look(view, &self.realm(view)?.key)?)).await
+    }
+
+    /// The same for one that writes.
+    pub(crate) async fn change<T: Send>(
+        &self,
+        act: impl Fn(&mut Tx<'_>, &RealmId) -> Result<T, NoStep> + Send + Sync,
+    ) -> Result<T, Problem> {
+        let done = self.transact(|tx| {
+            let realm = self.realm(tx)?.key;
+            Ok(act(tx, &realm)?)
+        });
+        Ok(done.await?.answer)
     }
 
     /// Runs `steps` in one transaction. If one of them fails, nothing is written.

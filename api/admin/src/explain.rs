@@ -11,7 +11,9 @@ use woad_identity::client::{Client, GrantType};
 use woad_identity::exchange::{self, ExchangeError, ScopeJudged};
 use woad_identity::policy::DecidedBy;
 use woad_identity::scope::ScopeList;
-use woad_identity::token::{DroppedBecause, Explanation, GivenBecause, Preview, ScopeExplained, Verdict, explain};
+use woad_identity::token::{
+    self, DroppedBecause, Explanation, GivenBecause, Preview, ScopeExplained, Verdict, explain,
+};
 use woad_wire::realm::ExplainToken;
 
 use crate::call::{Call, bad, no_client};
@@ -46,6 +48,12 @@ pub(crate) struct ExplanationView {
     lifetime_seconds: u32,
     audience: Vec<String>,
     groups: Vec<String>,
+    /// The person's roles in the applications that the tokens are for.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    roles: Vec<String>,
+    /// What may go wrong with this token.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    warning: Option<String>,
     /// Every scope asked for, in order.
     scopes: Vec<ScopeView>,
 }
@@ -98,6 +106,8 @@ fn view(explanation: Explanation, audience: &Audience) -> ExplanationView {
         lifetime_seconds: explanation.lifetime,
         audience: audience.values().to_vec(),
         groups: explanation.groups,
+        roles: Vec::new(),
+        warning: None,
         scopes: explanation.scopes.into_iter().map(scope_view).collect(),
     }
 }
@@ -172,13 +182,17 @@ pub(crate) async fn token(call: Call<ExplainToken>) -> Result<Json<ExplanationVi
         };
         let ask = Preview { client: &client, user, grant, scopes: scopes.as_ref(), expires_in: None };
         let explained = explain(view, &realm, &ask)?;
-        let Some(from) = &from else { return Ok((explained, None)) };
+        let Some(from) = &from else { return Ok((explained, None, token::foresee(view, &realm, &ask, &audience)?)) };
         let from = call.see(view, &realm.key)?.client(from)?.ok_or_else(no_client)?;
         let asked = explained.scopes.iter().map(|one| one.scope.clone()).collect();
-        Ok((explained, Some(exchange::explain(view, &realm, &from, &client, &asked)?)))
+        Ok((explained, Some(exchange::explain(view, &realm, &from, &client, &asked)?), None))
     });
-    let (explained, exchanged) = explained.await?;
+    let (explained, exchanged, foreseen) = explained.await?;
     let mut answer = view(explained, &audience);
+    if let Some(token::Foreseen { roles, bytes }) = foreseen {
+        let warning = format!("the access token has about {bytes} bytes, and many proxies refuse a header of 8 KiB");
+        (answer.roles, answer.warning) = (roles, (bytes >= token::LARGE_TOKEN_BYTES).then_some(warning));
+    }
     if let Some(exchanged) = exchanged {
         answer.exchanged(exchanged);
     }

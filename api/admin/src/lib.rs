@@ -9,6 +9,7 @@
 mod answer;
 mod audit;
 mod audit_search;
+mod authorisation;
 mod backups;
 #[cfg(test)]
 mod batch_test;
@@ -101,8 +102,17 @@ pub struct Admin {
 /// All routes. Each of them requires an operator.
 #[must_use]
 pub fn routes() -> Routes<Admin> {
-    let operations =
-        [with_cluster, with_settings, with_backups, with_realms, with_people, with_groups, with_managers, with_vos];
+    let operations = [
+        with_cluster,
+        with_settings,
+        with_backups,
+        with_realms,
+        with_people,
+        with_groups,
+        with_managers,
+        with_vos,
+        authorisation::operations,
+    ];
     operations.into_iter().fold(Operations::new(), |operations, more| more(operations)).into_routes()
 }
 

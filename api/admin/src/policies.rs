@@ -44,6 +44,7 @@ impl PolicyView {
                 matching: fields.matching.name().to_owned(),
                 user,
                 group,
+                attribute: fields.attribute.map(|(name, value)| format!("{name}={value}")),
                 scopes: fields.scopes,
             },
             created_ms: stored.row.created_ms,
@@ -76,6 +77,7 @@ pub(crate) fn fields(policy: &Policy, seen: Seen<'_, impl Read>) -> Result<Polic
         rule: Rule::by_name(&policy.rule).ok_or_else(|| bad("rule must be PERMIT or DENY"))?,
         matching: Matching::by_name(&policy.matching).ok_or_else(|| bad("matching must be EQ, PATH or REGEXP"))?,
         selector,
+        attribute: policy.attribute.as_deref().map(PolicyFields::condition),
         scopes: policy.scopes.clone(),
     })
 }

@@ -86,6 +86,11 @@ impl Call {
         Self { path: format!("{}{joint}{name}={value}", self.path), ..self }
     }
 
+    /// The same for a parameter that may have no value.
+    pub(crate) fn perhaps(self, name: &str, value: Option<impl ToString>) -> Self {
+        value.into_iter().fold(self, |call, value| call.with(name, &value.to_string()))
+    }
+
     pub(crate) fn if_revision(self, revision: u64) -> Self {
         Self { if_revision: Some(revision), ..self }
     }

@@ -9,9 +9,9 @@ use std::path::PathBuf;
 use clap::{Args, Parser, Subcommand};
 
 use crate::commands::{
-    audit, backup, client, cluster, completion, config, exchange, explain, export, group, idm, import, invite, key,
-    letter, lifecycle, log, mail, member, policy, realm, registration, restore, role, rules, scope, settings, setup,
-    support, token, top, upgrade, user, voms,
+    app_policy, app_role, audit, backup, client, cluster, completion, config, exchange, explain, export, group, idm,
+    import, invite, key, letter, lifecycle, log, mail, member, organisation, policy, realm, receiver, registration,
+    report, restore, review, role, rules, scope, settings, setup, support, token, top, upgrade, user, voms,
 };
 use crate::demo;
 use crate::output::{Colour, Format};
@@ -128,6 +128,26 @@ pub(crate) enum Command {
     /// Roles: what people may do in a realm, for how long, and by which group.
     #[command(subcommand)]
     Role(role::Command),
+    /// Roles of applications: what people are in a wiki or a portal. They give no right in Woad itself.
+    #[command(subcommand)]
+    AppRole(app_role::Command),
+    /// Cedar policies of applications, by which they are told who may do what.
+    #[command(subcommand)]
+    AppPolicy(app_policy::Command),
+    /// Who has access to what, and why: today, or on a past date.
+    Access(report::AccessArgs),
+    /// Reports: use over time, what nobody uses, weak clients and settings.
+    #[command(subcommand)]
+    Report(report::Command),
+    /// Review campaigns: somebody confirms or withdraws each access.
+    #[command(subcommand)]
+    Review(review::Command),
+    /// Other systems that hear of changes: by webhooks, Shared Signals or SCIM.
+    #[command(subcommand)]
+    Receiver(receiver::Command),
+    /// Organisations: groups that also have mail domains, a look and an identity manager.
+    #[command(subcommand, alias = "organization")]
+    Organisation(organisation::Command),
     /// Ends of accounts and clients: whose comes, and whether many may be suspended or removed at once.
     #[command(subcommand)]
     Lifecycle(lifecycle::Command),

@@ -79,7 +79,9 @@ const FIELDS: [(&str, &str); 7] = [
 fn table(answer: &Value) -> String {
     let scopes = rows(answer, "scopes", &["scope", "outcome", "level", "policy", "rule", "why"]);
     let scopes = columns(&["SCOPE", "OUTCOME", "LEVEL", "POLICY", "RULE", "WHY"], &scopes);
-    format!("{}\n{scopes}", fields(answer, &FIELDS))
+    let sometimes =
+        [("roles", "roles"), ("warning", "warning")].into_iter().filter(|(_, name)| answer.get(name).is_some());
+    format!("{}\n{scopes}", fields(answer, &FIELDS.into_iter().chain(sometimes).collect::<Vec<_>>()))
 }
 
 pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {

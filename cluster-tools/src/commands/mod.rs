@@ -1,5 +1,7 @@
 //! The operator's commands, a file for each noun.
 
+pub(crate) mod app_policy;
+pub(crate) mod app_role;
 pub(crate) mod audit;
 pub(crate) mod backup;
 pub(crate) mod client;
@@ -27,12 +29,16 @@ pub(crate) mod mail;
 pub(crate) mod member;
 pub(crate) mod moment;
 mod names;
+pub(crate) mod organisation;
 mod outbox;
 pub(crate) mod policy;
 pub(crate) mod realm;
+pub(crate) mod receiver;
 pub(crate) mod registration;
 pub(crate) mod rehearse;
+pub(crate) mod report;
 pub(crate) mod restore;
+pub(crate) mod review;
 pub(crate) mod role;
 pub(crate) mod rules;
 pub(crate) mod scope;
@@ -105,6 +111,12 @@ impl Operator {
         self.output.show(&deleted, |deleted| format!("{what} {} is deleted\n", cell(deleted, "deleted")))
     }
 
+    /// Sends a request that has no answer, and says what was done.
+    async fn order(&self, call: Call, done: String) -> Result<(), Failure> {
+        self.call(call).await?;
+        self.output.show(&json!({ "done": done }), |answer| format!("{}\n", cell(answer, "done")))
+    }
+
     /// Sends a request and shows the answer.
     async fn tell(&self, call: Call, table: impl FnOnce(&Value) -> String) -> Result<(), Failure> {
         self.output.show(&self.call(call).await?, table)
@@ -142,6 +154,13 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
         Command::Manager(command) => member::run_manager(&operator, command).await,
         Command::Admin(command) => user::run_admin(&operator, command).await,
         Command::Role(command) => role::run(&operator, command).await,
+        Command::AppRole(command) => app_role::run(&operator, command).await,
+        Command::AppPolicy(command) => app_policy::run(&operator, command).await,
+        Command::Access(args) => report::access(&operator, args).await,
+        Command::Report(command) => report::run(&operator, command).await,
+        Command::Review(command) => review::run(&operator, command).await,
+        Command::Receiver(command) => receiver::run(&operator, command).await,
+        Command::Organisation(command) => organisation::run(&operator, command).await,
         Command::Lifecycle(command) => lifecycle::run(&operator, command).await,
         Command::Registration(command) => registration::run(&operator, command).await,
         Command::Invite(command) => invite::run(&operator, command).await,

@@ -3,10 +3,12 @@
 use clap::{Args, Subcommand, ValueEnum};
 use serde::Deserialize;
 use serde_json::Value;
+use woad_wire::authorisation::{ScopePolicyTrial, TRY_SCOPE_POLICY};
 use woad_wire::policy::{CREATE, DELETE, LIST, Policy, REPLACE, SHOW};
 
 use super::idempotency::IdempotencyArgs;
 use super::names::{Kind, Names};
+use super::report::{self, Form};
 use super::scopes::scopes;
 use super::{Operator, idle};
 use crate::admin::Call;
@@ -82,6 +84,12 @@ pub(crate) struct CreateArgs {
     /// What it is for.
     #[arg(long, value_name = "TEXT", default_value = "", hide_default_value = true)]
     description: String,
+    /// Only for those whose attribute has this value.
+    #[arg(long, value_name = "NAME=VALUE")]
+    attribute: Option<String>,
+    /// Change nothing: list who would gain or lose which scopes.
+    #[arg(long)]
+    dry_run: bool,
     #[command(flatten)]
     idempotency: IdempotencyArgs,
 }
@@ -114,12 +122,21 @@ pub(crate) struct UpdateArgs {
     /// What it is for; an empty text unsets.
     #[arg(long, value_name = "TEXT")]
     description: Option<String>,
+    /// Only for those whose attribute has this value; an empty text unsets.
+    #[arg(long, value_name = "NAME=VALUE")]
+    attribute: Option<String>,
+    /// Change nothing: list who would gain or lose which scopes.
+    #[arg(long)]
+    dry_run: bool,
 }
 
 #[derive(Args)]
 pub(crate) struct DeleteArgs {
     #[command(flatten)]
     policy: PolicyArgs,
+    /// Change nothing: list who would gain or lose which scopes.
+    #[arg(long)]
+    dry_run: bool,
     #[command(flatten)]
     confirmation: Confirmation,
 }
@@ -145,11 +162,12 @@ async fn names(operator: &Operator, realm: &str, policies: &[Value]) -> Names {
 
 /// Whom a policy is for.
 fn whom(policy: &Value, names: &Names) -> String {
-    match (cell(policy, "user").as_str(), cell(policy, "group").as_str()) {
+    let whom = match (cell(policy, "user").as_str(), cell(policy, "group").as_str()) {
         ("-", "-") => "everybody".to_owned(),
         ("-", group) => format!("group {}", names.of(group)),
         (user, _) => format!("user {}", names.of(user)),
-    }
+    };
+    if policy.get("attribute").is_some() { format!("{whom} with {}", cell(policy, "attribute")) } else { whom }
 }
 
 /// Sends a request and shows the policy that is answered.
@@ -186,6 +204,9 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
             show(operator, &realm, Call::ask(&SHOW, &[&realm, &id.to_string()])).await
         }
         Command::Update(args) => update(operator, args).await,
+        Command::Delete(DeleteArgs { policy, dry_run: true, .. }) => {
+            try_out(operator, &policy.realm, Some(policy.id), None).await
+        }
         Command::Delete(args) => {
             let PolicyArgs { realm, id } = &args.policy;
             let question =
@@ -197,10 +218,19 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
     }
 }
 
+/// Lists who would gain or lose which scopes.
+async fn try_out(operator: &Operator, realm: &str, without: Option<u64>, with: Option<Policy>) -> Result<(), Failure> {
+    let trial = ScopePolicyTrial { without, with };
+    report::show(operator, Form::default(), || Call::send(&TRY_SCOPE_POLICY, &[realm], &trial)).await
+}
+
 async fn create(operator: &Operator, args: CreateArgs) -> Result<(), Failure> {
-    let CreateArgs { realm, rule, scopes, matching, user, group, description, idempotency } = args;
+    let CreateArgs { realm, rule, scopes, matching, user, group, description, attribute, dry_run, idempotency } = args;
     let scopes = Some(scopes).filter(|scopes| !scopes.is_empty());
-    let policy = Policy { description, rule: upper(&rule), matching: upper(&matching), user, group, scopes };
+    let policy = Policy { description, rule: upper(&rule), matching: upper(&matching), user, group, attribute, scopes };
+    if dry_run {
+        return try_out(operator, &realm, None, Some(policy)).await;
+    }
     let call = Call::send(&CREATE, &[&realm], &policy).with_key(idempotency.key());
     show(operator, &realm, call).await.map_err(|failure| idempotency.explain(failure))
 }
@@ -217,7 +247,8 @@ impl UpdateArgs {
     /// Whether no option asks for a change.
     const fn is_idle(&self) -> bool {
         let whom = self.user.is_some() || self.group.is_some() || self.everybody;
-        let what = self.rule.is_some() || self.matching.is_some() || self.description.is_some();
+        let what =
+            self.rule.is_some() || self.matching.is_some() || self.description.is_some() || self.attribute.is_some();
         !(whom || what || self.all_scopes || !self.scopes.is_empty())
     }
 
@@ -231,6 +262,7 @@ impl UpdateArgs {
             matching: self.matching.as_ref().map_or(old.matching, upper),
             user,
             group,
+            attribute: self.attribute.or(old.attribute).filter(|text| !text.is_empty()),
             scopes: match (self.scopes, self.all_scopes) {
                 (_, true) => None,
                 (scopes, _) if scopes.is_empty() => old.scopes,
@@ -249,5 +281,8 @@ async fn update(operator: &Operator, args: UpdateArgs) -> Result<(), Failure> {
     let parts = [realm.as_str(), id.as_str()];
     let answer = operator.call(Call::ask(&SHOW, &parts)).await?;
     let Known { revision, policy } = serde_json::from_value(answer).map_err(|_| Failure::Answer)?;
+    if args.dry_run {
+        return try_out(operator, &realm, Some(args.policy.id), Some(args.over(policy))).await;
+    }
     show(operator, &realm, Call::send(&REPLACE, &parts, &args.over(policy)).if_revision(revision)).await
 }

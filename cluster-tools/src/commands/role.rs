@@ -23,13 +23,13 @@ pub(crate) enum Command {
 /// Who has a role.
 #[derive(Args)]
 #[group(required = true, multiple = false)]
-struct HolderArgs {
+pub(super) struct HolderArgs {
     /// A person, by id or user name.
     #[arg(long, value_name = "USER")]
-    user: Option<String>,
+    pub(super) user: Option<String>,
     /// Everybody in this group, by id or full name.
     #[arg(long, value_name = "GROUP")]
-    group: Option<String>,
+    pub(super) group: Option<String>,
 }
 
 #[derive(Args)]

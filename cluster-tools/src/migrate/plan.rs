@@ -55,7 +55,9 @@ impl Stage {
             Thing::Application(_) | Thing::GroupRequest { .. } => (15, "requests", true),
             Thing::PairwiseSubject { .. } => (16, "pairwise subjects", false),
             Thing::Approval(_) => (17, "approvals", false),
-            Thing::RefreshToken(_) => (18, "refresh tokens", false),
+            Thing::AppRole { .. } => (18, "roles of applications", true),
+            Thing::AppRoleHolder { .. } => (19, "holders of roles", false),
+            Thing::RefreshToken(_) => (20, "refresh tokens", false),
         };
         Self { order, depth, kind, in_turn }
     }

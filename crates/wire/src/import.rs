@@ -233,6 +233,18 @@ pub enum Thing {
         person: String,
         client: String,
     },
+    /// A role of an application, as `wiki/editor`, or of the realm.
+    AppRole {
+        role: String,
+        description: String,
+        includes: Vec<String>,
+    },
+    /// Such a role for a person or for a group.
+    AppRoleHolder {
+        role: String,
+        person: Option<String>,
+        group: Option<String>,
+    },
     /// The source has no scope policy that permits everything to everybody, as each new realm has.
     NoPermitAll,
     ScopePolicy(Policy),

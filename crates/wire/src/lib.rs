@@ -4,9 +4,11 @@
 //! OpenAPI document are made from endpoints, and `woadctl` calls them: a field that is added here is known to all
 //! three.
 
+pub mod authorisation;
 pub mod backup;
 pub mod client;
 pub mod cluster;
+pub mod csv;
 mod endpoint;
 pub mod erasure;
 pub mod exchange;

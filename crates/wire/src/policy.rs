@@ -23,6 +23,9 @@ pub struct Policy {
     /// For the members of this group, by id or full name.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
+    /// Only for those whose attribute has a value, as `site=cern`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub attribute: Option<String>,
     /// The scopes it is about; without any, all.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scopes: Option<Vec<String>>,

@@ -2,6 +2,7 @@
 //!
 //! Each kind has one step that can be refused, and takes it before it writes: so a refusal leaves the others of its request alone.
 
+mod app_role;
 mod client;
 mod grant;
 mod group;
@@ -172,6 +173,10 @@ impl Importing<'_, '_, '_> {
             Thing::Reader { person } => self.authority(person, woad_identity::user::Authority::Reader),
             Thing::Client(former) => self.make_client(former),
             Thing::Owner { person, client } => self.owner(person, client),
+            Thing::AppRole { role, description, includes } => self.app_role(role, description, includes),
+            Thing::AppRoleHolder { role, person, group } => {
+                self.app_role_holder(role, (person.as_deref(), group.as_deref()))
+            }
             Thing::NoPermitAll => self.no_permit_all(),
             Thing::ScopePolicy(policy) => self.scope_policy(policy),
             Thing::ExchangePolicy(policy) => self.exchange_policy(policy),
@@ -190,6 +195,10 @@ impl Importing<'_, '_, '_> {
             Thing::Client(former) => self.compare_client(former, (&record.key, entry)),
             Thing::RefreshToken(grant) => self.compare_token(grant),
             Thing::Group(former) => self.compare_group(former, GroupId(entry.id)),
+            Thing::AppRole { role, .. } => Ok(unless(self.has_app_role(role, (None, None))?, "was deleted here")),
+            Thing::AppRoleHolder { role, person, group } => {
+                Ok(unless(self.has_app_role(role, (person.as_deref(), group.as_deref()))?, "was removed here"))
+            }
             other => Ok(unless(self.is_still_there(other)?, "was removed here")),
         }
     }

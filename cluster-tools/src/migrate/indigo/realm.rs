@@ -108,6 +108,7 @@ fn scope_policies(plan: &mut Plan, site: &Site<'_>) {
         let mut own: Vec<String> = scopes.texts(row.text("id"), "scope").into_iter().map(str::to_owned).collect();
         own.sort();
         let policy = Policy {
+            attribute: None,
             description: row.text("description").to_owned(),
             rule: row.text("rule").to_owned(),
             matching: Some(row.text("matching_policy")).filter(|text| !text.is_empty()).unwrap_or("EQ").to_owned(),

@@ -4,6 +4,7 @@ mod clients;
 mod export;
 mod managers;
 mod people;
+mod roles;
 
 use std::path::PathBuf;
 
@@ -104,27 +105,6 @@ fn keys(plan: &mut Plan, realm: &Value) {
     }
 }
 
-/// Applications have no roles here: each is named, but for Keycloak's own.
-fn roles(plan: &mut Plan, realm: &Value) {
-    let (roles, why) = (part(realm, "roles"), "applications have no roles here: use a group");
-    let is_own = |name: &str| {
-        ["offline_access", "uma_authorization", "uma_protection"].contains(&name) || name.starts_with("default-roles-")
-    };
-    for name in list(roles, "realm").iter().map(|role| text(role, "name")).filter(|name| !is_own(name)) {
-        plan.refuse(("roles", name), why);
-    }
-    for (client, all) in part(roles, "client")
-        .as_object()
-        .into_iter()
-        .flatten()
-        .filter(|(client, _)| !clients::OWN.contains(&client.as_str()))
-    {
-        for name in all.as_array().into_iter().flatten().map(|role| text(role, "name")).filter(|name| !is_own(name)) {
-            plan.refuse(("roles", &format!("{client}: {name}")), why);
-        }
-    }
-}
-
 /// Reads all. `issuer` is that of the realm here.
 ///
 /// # Errors
@@ -144,7 +124,7 @@ pub(crate) fn plan(args: &KeycloakArgs, issuer: &str) -> Result<Plan, Failure> {
         plan.say(Verdict::Urgent, ("realm", text(realm, "realm")), "is disabled there, which a realm can't be here");
     }
     keys(&mut plan, realm);
-    roles(&mut plan, realm);
+    roles::add(&mut plan, realm);
     let managers = managers::add(&mut plan, realm);
     let host = reqwest::Url::parse(issuer).ok().and_then(|url| url.host_str().map(str::to_owned)).unwrap_or_default();
     people::add(&mut plan, &export, &managers, &host);

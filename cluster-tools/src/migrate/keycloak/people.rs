@@ -12,7 +12,7 @@ use super::super::plan::{Named, base64, secret, typed};
 use super::super::{Plan, Verdict};
 use super::export::Export;
 use super::managers::Managers;
-use super::{flag, is, list, part, text, texts};
+use super::{flag, is, list, part, roles, text, texts};
 
 /// What Keycloak notes of people who live in a directory.
 const OF_DIRECTORY: [&str; 5] =
@@ -38,6 +38,7 @@ fn groups(plan: &mut Plan, all: &[Value], (above, parent): (&str, Option<&str>),
             }
             Err(why) => plan.refuse(("groups", &path), why),
         }
+        roles::give(plan, ("groups", &path), group, &key);
         groups(plan, list(group, "subGroups"), (&path, Some(&key)), keys);
         keys.insert(path, key);
     }
@@ -184,9 +185,13 @@ pub(super) fn add(plan: &mut Plan, export: &Export, managers: &Managers, host: &
             services.len(),
             "clients' own accounts: their tokens have the client's id as their subject here",
         );
+        for account in services {
+            roles::leave(plan, (file, text(account, "username")), account);
+        }
         for user in people {
             let name = text(user, "username");
             let key = person(plan, (file, name), (user, &export.realm, host), managers);
+            roles::give(plan, (file, name), user, &key);
             for path in texts(user, "groups") {
                 let group = keys.get(&format!("/{}", path.trim_start_matches('/'))).map_or("group:", String::as_str);
                 plan.membership((file, &format!("{name}: {path}")), &key, group);

@@ -1,0 +1,109 @@
+//! `woadctl organisation …`
+
+use std::path::PathBuf;
+
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
+use clap::{Args, Subcommand};
+use serde_json::json;
+use woad_wire::authorisation::{DELETE_ORGANISATION, ORGANISATIONS, REPORT, SET_ORGANISATION};
+
+use super::{Operator, input, report};
+use crate::admin::Call;
+use crate::confirm::Confirmation;
+use crate::failure::Failure;
+use crate::output::note;
+use crate::table::{cell, columns, list, rows};
+
+/// Bytes of a logo that are read; the node says how many it takes.
+const MAX_LOGO: u64 = 512 * 1024;
+
+#[derive(Subcommand)]
+pub(crate) enum Command {
+    /// Make a group an organisation, or replace what it has as one. Its logo stays unless another is given.
+    Set(SetArgs),
+    /// List the organisations.
+    List(RealmArgs),
+    /// End an organisation, and switch its identity manager off. The group and every account stay.
+    Delete(DeleteArgs),
+}
+
+#[derive(Args)]
+pub(crate) struct RealmArgs {
+    /// The realm's id.
+    realm: String,
+}
+
+#[derive(Args)]
+struct GroupArgs {
+    /// The realm's id.
+    realm: String,
+    /// Its group, by id or full name.
+    group: String,
+}
+
+#[derive(Args)]
+pub(crate) struct SetArgs {
+    #[command(flatten)]
+    of: GroupArgs,
+    /// What the sign-in page calls it.
+    #[arg(long, value_name = "TEXT")]
+    name: String,
+    /// A mail domain whose addresses lead to its sign-in page; may repeat.
+    #[arg(long = "domain", value_name = "DOMAIN")]
+    domains: Vec<String>,
+    /// The identity manager of its people. Accounts that it makes join the group.
+    #[arg(long, value_name = "MANAGER")]
+    identity_manager: Option<String>,
+    /// A PNG picture for its sign-in page; an empty file removes it.
+    #[arg(long, value_name = "FILE")]
+    logo_file: Option<PathBuf>,
+}
+
+#[derive(Args)]
+pub(crate) struct DeleteArgs {
+    #[command(flatten)]
+    of: GroupArgs,
+    /// Leave its identity manager switched on.
+    #[arg(long)]
+    keep_identity_manager: bool,
+    #[command(flatten)]
+    confirmation: Confirmation,
+}
+
+pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+    match command {
+        Command::Set(SetArgs { of: GroupArgs { realm, group }, name, domains, identity_manager, logo_file }) => {
+            let logo =
+                logo_file.map(|path| input::bytes(&path, MAX_LOGO)).transpose()?.map(|png| BASE64_STANDARD.encode(png));
+            let body = json!({ "name": name, "domains": domains, "identity_manager": identity_manager, "logo": logo });
+            operator
+                .order(
+                    Call::send(&SET_ORGANISATION, &[&realm], &body).with("group", &group),
+                    format!("{group} is an organisation"),
+                )
+                .await
+        }
+        Command::List(RealmArgs { realm }) => {
+            let table = |answer: &_| {
+                let rows = rows(answer, "organisations", &["group", "name", "domains", "identity_manager"]);
+                columns(&["GROUP", "NAME", "DOMAINS", "IDENTITY MANAGER"], &rows)
+            };
+            operator.tell(Call::ask(&ORGANISATIONS, &[&realm]), table).await
+        }
+        Command::Delete(DeleteArgs { of: GroupArgs { realm, group }, keep_identity_manager, confirmation }) => {
+            let stranded =
+                report::whole(operator, || Call::ask(&REPORT, &[&realm, "stranded"]).with("group", &group)).await?;
+            let names: Vec<String> = list(&stranded, "rows").iter().map(|person| cell(person, "user_name")).collect();
+            if !names.is_empty() && !keep_identity_manager {
+                note(&format!("{} would have no way left to sign in: {}", names.len(), names.join(", ")));
+            }
+            confirmation
+                .ask(&format!("End the organisation {group} of realm {realm}? Its group and every account stay."))?;
+            let call = Call::ask(&DELETE_ORGANISATION, &[&realm]).with("group", &group);
+            operator
+                .delete(call.with("keep_identity_manager", &keep_identity_manager.to_string()), "organisation", group)
+                .await
+        }
+    }
+}
