@@ -32,6 +32,8 @@ pub enum Place {
     Access,
     /// Directories and providers from which people come.
     IdentityManagers,
+    /// Who has access to what, reviews, and use over time.
+    Reports,
     /// What happened.
     History,
     /// The organisation's settings and looks.
@@ -40,7 +42,7 @@ pub enum Place {
 
 impl Place {
     const OWN: [Self; 4] = [Self::Home, Self::Account, Self::OwnGroups, Self::OwnApplications];
-    const OF_ALL: [Self; 9] = [
+    const OF_ALL: [Self; 10] = [
         Self::Overview,
         Self::Requests,
         Self::People,
@@ -48,6 +50,7 @@ impl Place {
         Self::Applications,
         Self::Access,
         Self::IdentityManagers,
+        Self::Reports,
         Self::History,
         Self::Settings,
     ];
@@ -67,6 +70,7 @@ impl Place {
             Self::Applications => "/applications",
             Self::Access => "/access",
             Self::IdentityManagers => "/identity-managers",
+            Self::Reports => "/reports",
             Self::History => "/history",
             Self::Settings => "/settings",
         }
@@ -85,6 +89,7 @@ impl Place {
             Self::Applications => "menu-applications",
             Self::Access => "menu-access",
             Self::IdentityManagers => "idm-title",
+            Self::Reports => "report-title",
             Self::History => "menu-history",
             Self::Settings => "menu-settings",
         }
@@ -101,7 +106,7 @@ impl Place {
             Self::People => &[Right::FindPeople],
             Self::Groups => &[Right::ReadPeople],
             Self::Applications => &[Right::ReadClients],
-            Self::Access | Self::IdentityManagers | Self::Settings => &[Right::ReadRealm],
+            Self::Access | Self::IdentityManagers | Self::Reports | Self::Settings => &[Right::ReadRealm],
             Self::History => &[Right::ReadHistory],
         }
     }

@@ -2,6 +2,7 @@
 
 use raft_store_core::{Abort, Read, Stored};
 use woad_http::page::PageCall;
+use woad_identity::organisation::Organisations;
 use woad_identity::realm::{self, Realms};
 
 use crate::language::{self, LanguageLink};
@@ -59,6 +60,14 @@ impl Shell {
     pub fn of(read: &impl Read, call: &PageCall, lang: Lang) -> Result<Self, Abort> {
         let logo = realm::logo(read, &call.realm.key)?.map(|logo| format!("/woad/logo?v={}", logo.revision.0));
         Ok(Self { logo, languages: language::links(call, lang), ..Self::bare(lang, Some(&call.realm)) })
+    }
+
+    /// With the name and logo of an organisation in place of the realm's.
+    #[must_use]
+    pub fn of_organisation(self, own: Option<Stored<Organisations>>) -> Self {
+        let Some(Stored { key, row, revision }) = own else { return self };
+        let logo = (!row.logo.is_empty()).then(|| format!("/woad/logo?organisation={}&v={}", key.1, revision.0));
+        Self { organisation: row.name, logo, ..self }
     }
 
     /// Whether there is anything to show above the page.

@@ -52,6 +52,7 @@ macro_rules! files {
             include_str!(concat!("../messages/", $folder, "/identity_managers.ftl")),
             include_str!(concat!("../messages/", $folder, "/history.ftl")),
             include_str!(concat!("../messages/", $folder, "/settings.ftl")),
+            include_str!(concat!("../messages/", $folder, "/authorisation.ftl")),
             include_str!(concat!("../messages/", $folder, "/try_it.ftl")),
             include_str!(concat!("../messages/", $folder, "/error.ftl")),
             include_str!(concat!("../messages/", $folder, "/moment.ftl")),

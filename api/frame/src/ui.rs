@@ -11,7 +11,7 @@ use http::{HeaderMap, HeaderValue, StatusCode, Uri};
 use raft_store_core::Freshness;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageFault};
-use woad_identity::realm;
+use woad_identity::{GroupId, organisation, realm};
 
 use crate::asset::AssetCall;
 use crate::error::PageError;
@@ -104,9 +104,14 @@ pub async fn icon(_: Services, call: AssetCall) -> Response {
 pub async fn logo(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let (realm, parts) = (&visit.call.realm.key, &visit.call.parts);
-    let logo = visit.view(Freshness::Local, |view| realm::logo(view, realm)).await?;
-    let logo = logo.ok_or_else(|| visit.fail(PageFault::NotFound))?;
-    Ok(file(&parts.uri, &parts.headers, "image/png", &logo.row.png, &logo.revision.0.to_string()))
+    let logo = visit.view(Freshness::Local, |view| match visit.call.query.get("organisation").map(GroupId::parse) {
+        None => Ok(realm::logo(view, realm)?.map(|logo| (logo.row.png, logo.revision))),
+        Some(Ok(group)) => Ok(organisation::get(view, realm, group)?.map(|own| (own.row.logo, own.revision))),
+        Some(Err(_)) => Ok(None),
+    });
+    let (png, revision) =
+        logo.await?.filter(|(png, _)| !png.is_empty()).ok_or_else(|| visit.fail(PageFault::NotFound))?;
+    Ok(file(&parts.uri, &parts.headers, "image/png", &png, &revision.0.to_string()))
 }
 
 fn file(uri: &Uri, request: &HeaderMap, media: &'static str, content: &[u8], tag: &str) -> Response {

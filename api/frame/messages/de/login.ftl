@@ -24,3 +24,5 @@ logout-ask = Möchten Sie sich bei { $organisation } abmelden?
 logout-from = { $client } möchte Sie abmelden.
 logout-submit = Abmelden
 logout-stay = Angemeldet bleiben
+login-organisation = Weiter mit meiner Organisation
+login-no-organisation = Geben Sie Ihre E-Mail-Adresse bei einer Organisation ein, die hier angeschlossen ist.

@@ -217,3 +217,4 @@ settings-passwords-administrators = Passwörter nur für Administratoren
 settings-passwords-administrators-hint = Alle anderen melden sich bei einem Anbieter, über ein Verzeichnis, mit Passkey oder Zertifikat an.
 settings-passwords-hidden = Das Formular für Passwörter verbergen
 settings-passwords-hidden-hint = Die Anmeldeseite hat unter den Knöpfen der Anbieter einen kleinen Link dorthin.
+settings-letter-receiver-off = Ein Empfänger von Ereignissen wurde abgeschaltet

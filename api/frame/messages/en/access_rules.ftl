@@ -194,3 +194,6 @@ rules-of-access-why-unsigned = The rules of use have to be signed first.
 rules-of-access-why-factor = The person has to sign in with a second factor first.
 rules-of-access-why-profile = The profile has to be completed first.
 rules-of-access-why-too-large = The token would be too large: ask for fewer scopes.
+rules-of-access-attribute = Only with this attribute
+rules-of-access-attribute-hint = A name and a value, as site=cern.
+rules-of-access-only-with = Only with the attribute { $attribute }.

@@ -24,3 +24,5 @@ logout-ask = Do you want to sign out of { $organisation }?
 logout-from = { $client } asks to sign you out.
 logout-submit = Sign out
 logout-stay = Stay signed in
+login-organisation = Continue with my organisation
+login-no-organisation = Type your e-mail address at an organisation that is connected here.

@@ -217,3 +217,4 @@ settings-passwords-administrators = Passwords are for administrators only
 settings-passwords-administrators-hint = Everybody else signs in at a provider, by a directory, with a passkey or a certificate.
 settings-passwords-hidden = Hide the form for passwords
 settings-passwords-hidden-hint = The sign-in page has a small link to it, below the providers' buttons.
+settings-letter-receiver-off = A receiver of events was switched off

@@ -194,3 +194,6 @@ rules-of-access-why-unsigned = Il faut d’abord signer la charte d’utilisatio
 rules-of-access-why-factor = La personne doit d’abord se connecter avec un second facteur.
 rules-of-access-why-profile = Il faut d’abord compléter le profil.
 rules-of-access-why-too-large = Le jeton serait trop grand : demandez moins de scopes.
+rules-of-access-attribute = Seulement avec cet attribut
+rules-of-access-attribute-hint = Un nom et une valeur, comme site=cern.
+rules-of-access-only-with = Seulement avec l’attribut { $attribute }.

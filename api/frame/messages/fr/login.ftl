@@ -24,3 +24,5 @@ logout-ask = Voulez-vous fermer votre session chez { $organisation } ?
 logout-from = { $client } demande à vous déconnecter.
 logout-submit = Se déconnecter
 logout-stay = Garder la session ouverte
+login-organisation = Continuer avec mon organisation
+login-no-organisation = Saisissez votre adresse e-mail dans une organisation reliée ici.

@@ -217,3 +217,4 @@ settings-passwords-administrators = Mots de passe réservés aux administrateurs
 settings-passwords-administrators-hint = Les autres se connectent via un fournisseur, un annuaire, une clé d’accès ou un certificat.
 settings-passwords-hidden = Masquer le formulaire de mot de passe
 settings-passwords-hidden-hint = La page de connexion y renvoie par un petit lien, sous les boutons des fournisseurs.
+settings-letter-receiver-off = Un destinataire d’événements a été désactivé

@@ -194,3 +194,6 @@ rules-of-access-why-unsigned = Prima vanno firmate le regole d’uso.
 rules-of-access-why-factor = La persona deve prima accedere con un secondo fattore.
 rules-of-access-why-profile = Prima va completato il profilo.
 rules-of-access-why-too-large = Il token sarebbe troppo grande: chieda meno scope.
+rules-of-access-attribute = Solo con questo attributo
+rules-of-access-attribute-hint = Un nome e un valore, come site=cern.
+rules-of-access-only-with = Solo con l’attributo { $attribute }.

@@ -24,3 +24,5 @@ logout-ask = Vuole chiudere la sessione presso { $organisation }?
 logout-from = { $client } chiede di chiudere la Sua sessione.
 logout-submit = Esci
 logout-stay = Mantieni la sessione
+login-organisation = Continua con la mia organizzazione
+login-no-organisation = Scrivi il tuo indirizzo e-mail presso un’organizzazione collegata qui.

@@ -217,3 +217,4 @@ settings-passwords-administrators = Password solo per gli amministratori
 settings-passwords-administrators-hint = Gli altri accedono tramite un provider, una directory, una passkey o un certificato.
 settings-passwords-hidden = Nascondi il modulo della password
 settings-passwords-hidden-hint = La pagina di accesso ha un piccolo link sotto i pulsanti dei provider.
+settings-letter-receiver-off = Un destinatario di eventi è stato disattivato

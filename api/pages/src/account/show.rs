@@ -126,7 +126,7 @@ fn template(visitor: &Visitor, view: &View<'_>) -> Result<AccountTemplate, Abort
         can_move: new_address::is_offered(&realm.row),
         factors: factor::are_available(view).then_some(OwnFactors::of(lang, &seen.factors(id)?)),
         identities: identities::lines(lang, &user.row, view.now()),
-        providers: provider::buttons(&visitor.visit, view, None)?,
+        providers: provider::buttons(&visitor.visit, view, None, None)?,
         can_link: signin::takes_certificates(view) && certificate::offered(visit).is_some(),
         sessions: seen.sessions(id)?.iter().map(|stored| SessionLine::of(lang, stored, session, view.now())).collect(),
         hint: new_password::hint(lang, &realm.row),

@@ -25,7 +25,7 @@ use http::{Method, StatusCode};
 use raft_store_core::Freshness;
 use woad_frame::address;
 use woad_identity::realm::Admission;
-use woad_identity::signin;
+use woad_identity::{organisation, signin};
 
 use crate::error::PageError;
 use crate::faults::Faults;
@@ -54,6 +54,8 @@ struct LoginTemplate {
     /// The same with a passkey.
     passkey: Option<String>,
     providers: Vec<provider::Button>,
+    /// Whether an address alone leads to the page of its organisation.
+    finds_organisation: bool,
     /// Where the form for a password is, if this page does not show it.
     password_form: Option<String>,
 }
@@ -78,10 +80,16 @@ struct Said {
 async fn draw(visit: &Visit, onwards: Option<Onwards>, said: Said) -> Result<Response, PageError> {
     let binding = visit.bind().await?;
     let read = visit.view(Freshness::Local, |view| {
-        let providers = provider::buttons(visit, view, Some(onwards.as_ref().map_or("", Onwards::text)))?;
-        Ok((visit.shell(view)?, signin::takes_certificates(view), factor::passkey_offered(visit, view), providers))
+        let (realm, named) = (&visit.call.realm.key, visit.call.query.get("organisation").unwrap_or_default());
+        let own =
+            organisation::by_domain(view, realm, if said.username.contains('@') { &said.username } else { named })?;
+        let manager = own.as_ref().map(|own| own.row.manager.as_str());
+        let providers = provider::buttons(visit, view, Some(onwards.as_ref().map_or("", Onwards::text)), manager)?;
+        let (finds, shell) =
+            (own.is_none() && organisation::any(view, realm)?, visit.shell(view)?.of_organisation(own));
+        Ok((shell, signin::takes_certificates(view), factor::passkey_offered(visit, view), providers, finds))
     });
-    let (shell, certificates, passkeys, providers) = read.await?;
+    let (shell, certificates, passkeys, providers, finds_organisation) = read.await?;
     let query = onwards.as_ref().map(|onwards| format!("?continue={}", onwards.text())).unwrap_or_default();
     let certificate =
         (certificates && certificate::offered(visit).is_some()).then(|| format!("/login/certificate{query}"));
@@ -102,6 +110,7 @@ async fn draw(visit: &Visit, onwards: Option<Onwards>, said: Said) -> Result<Res
     let going = onwards.as_ref().map_or("", Onwards::text);
     let template = LoginTemplate {
         providers,
+        finds_organisation,
         password_form: hides_form.then(|| address::of("/login", &[("continue", going), ("sll", "y")])),
         client: client.map(|name| around(visit.lang, "login-for", "client", name)),
         notice: said.notice,

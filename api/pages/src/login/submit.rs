@@ -6,6 +6,7 @@ use raft_store_core::Freshness;
 use woad_http::metrics::SignInOutcome;
 use woad_http::page::{PageCall, PageFault};
 use woad_http::{REFUSED_SIGN_IN, Services};
+use woad_identity::organisation;
 use woad_identity::signin::{Progress, Throttled};
 use woad_identity::text;
 use zeroize::Zeroizing;
@@ -42,6 +43,16 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
         // The page was open for too long, or another site sent this: nothing is looked at, what was typed is kept.
         let refusal = Some(lang.text("shell-expired"));
         return draw(&visit, onwards, Said { status: StatusCode::FORBIDDEN, refusal, ..said }).await;
+    }
+    if visit.call.form.has("find") {
+        let found = visit
+            .view(Freshness::Local, |view| organisation::by_domain(view, &visit.call.realm.key, &username))
+            .await?;
+        if found.is_some() && username.contains('@') {
+            return draw(&visit, onwards, said).await;
+        }
+        let faults = Faults::one("username", lang.text("login-no-organisation"));
+        return draw(&visit, onwards, Said { status: StatusCode::BAD_REQUEST, faults, ..said }).await;
     }
     let password = Zeroizing::new(visit.call.form.get("password").unwrap_or_default().to_owned());
     let mut faults = Faults::none();

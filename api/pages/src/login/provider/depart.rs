@@ -35,8 +35,16 @@ pub(super) fn path(source: &Source) -> String {
 }
 
 /// The buttons of the sign-in page, for what waits; with `None`, those by which somebody links an account.
-pub(crate) fn buttons(visit: &Visit, read: &impl Read, going: Option<&str>) -> Result<Vec<Button>, Abort> {
-    let shown = |source: &Source| source.kind.is_provider() && source.is_on(setting::BUTTON);
+/// `first` is the provider of their organisation, which is offered also if others have no button for it.
+pub(crate) fn buttons(
+    visit: &Visit,
+    read: &impl Read,
+    going: Option<&str>,
+    first: Option<&str>,
+) -> Result<Vec<Button>, Abort> {
+    let shown = |source: &Source| {
+        source.kind.is_provider() && (source.is_on(setting::BUTTON) || first == Some(source.id.as_str()))
+    };
     let button = |remote: &Arc<Remote>| {
         let (source, lang) = (remote.source(), visit.lang);
         let (key, parameter) =
@@ -47,7 +55,9 @@ pub(crate) fn buttons(visit: &Visit, read: &impl Read, going: Option<&str>) -> R
             warning: remote.seems_down().then(|| lang.with("provider-down", "provider", source.name())),
         }
     };
-    Ok(Remote::enabled(&visit.services, read, &visit.call.realm.key, shown)?.iter().map(button).collect())
+    let mut all = Remote::enabled(&visit.services, read, &visit.call.realm.key, shown)?;
+    all.sort_by_key(|remote| first != Some(remote.source().id.as_str()));
+    Ok(all.iter().map(button).collect())
 }
 
 /// The way to the provider with this issuer or entity id, if there is one.
