@@ -12,7 +12,9 @@ mod home;
 mod identity_managers;
 mod overview;
 mod own_applications;
+mod panel;
 mod people;
+mod reports;
 mod search;
 mod settings;
 mod try_it;
@@ -35,6 +37,7 @@ pub fn routes() -> Routes<Services> {
         applications::routes(),
         access::routes(),
         identity_managers::routes(),
+        reports::routes(),
         history::routes(),
         settings::routes(),
         try_it::routes(),

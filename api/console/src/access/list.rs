@@ -28,6 +28,10 @@ pub(super) enum Tab {
     Scopes,
     Exchange,
     Why,
+    Roles,
+    Policies,
+    Receivers,
+    Organisations,
 }
 
 /// Where a page is, what it is called, and whether it is the one in view.
@@ -40,6 +44,10 @@ pub(super) fn tabs(lang: Lang, here: Tab) -> Vec<TabLink> {
         (Tab::Scopes, "/access/scopes", "rules-of-access-tab-scopes"),
         (Tab::Exchange, "/access/exchange", "rules-of-access-tab-exchange"),
         (Tab::Why, "/access/why", "rules-of-access-tab-why"),
+        (Tab::Roles, "/access/roles", "app-roles-title"),
+        (Tab::Policies, "/access/policies", "app-policies-title"),
+        (Tab::Receivers, "/access/receivers", "receivers-title"),
+        (Tab::Organisations, "/access/organisations", "organisations-title"),
     ];
     all.map(|(tab, href, key)| (href.to_owned(), lang.text(key), tab == here)).into()
 }

@@ -1,10 +1,16 @@
-//! Who gets which scope, and why: scope policies as sentences, the scopes that there are, and token exchange.
+//! Who gets which scope, and why: scope policies as sentences, the scopes that there are, and token exchange. And who may do
+//! what in applications: their roles and policies, receivers of events, organisations.
 
+mod app_policies;
+mod app_role;
+mod app_roles;
 mod exchange;
 mod exchanges;
 mod find;
 mod list;
+mod organisations;
 mod policies;
+mod receivers;
 mod rule;
 mod rule_delete;
 mod rule_form;
@@ -38,5 +44,15 @@ pub(crate) fn routes() -> Vec<Route<Services>> {
         Route::get("/access/exchange/{id}", exchange::show),
         Route::post("/access/exchange/{id}", exchange::delete),
         Route::get("/access/why", why::show),
+        Route::get("/access/roles", app_roles::show),
+        Route::post("/access/roles", app_roles::submit),
+        Route::get("/access/role", app_role::show),
+        Route::post("/access/role", app_role::submit),
+        Route::get("/access/policies", app_policies::show),
+        Route::post("/access/policies", app_policies::submit),
+        Route::get("/access/receivers", receivers::show),
+        Route::post("/access/receivers", receivers::submit),
+        Route::get("/access/organisations", organisations::show),
+        Route::post("/access/organisations", organisations::submit),
     ]
 }

@@ -50,6 +50,7 @@ pub(super) fn as_form(fields: &PolicyFields) -> Vec<(&'static str, String)> {
         (RULE, fields.rule.name().to_owned()),
         (FOR, kind(fields.selector).to_owned()),
         (WHOM, whom),
+        (rule_form::ATTRIBUTE, rule_form::condition(fields)),
         (SCOPES, fields.scopes.clone().unwrap_or_default().join("\n")),
         (MATCHING, fields.matching.name().to_owned()),
         (NOTE, fields.description.clone()),

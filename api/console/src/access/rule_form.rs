@@ -22,6 +22,7 @@ pub(super) const WHOM: &str = "whom";
 pub(super) const SCOPES: &str = "lines-scopes";
 pub(super) const MATCHING: &str = "matching";
 pub(super) const NOTE: &str = "note";
+pub(super) const ATTRIBUTE: &str = "attribute";
 
 /// Why a form is not accepted.
 #[derive(Default)]
@@ -108,7 +109,14 @@ pub(super) fn inputs(
     };
     let [scopes, matching] = scopes(lang, fields.matching, fields.scopes.as_deref().unwrap_or_default());
     let selected = radio(FOR, lang.text("rules-of-access-for"), selected, people);
-    let all = [rule(lang, fields.rule), selected, whom, scopes, matching, note(lang, &fields.description)];
+    let attribute = Input {
+        value: condition(fields),
+        hint: lang.text("rules-of-access-attribute-hint"),
+        required: false,
+        max: 400,
+        ..Input::line(ATTRIBUTE, lang.text("rules-of-access-attribute"), "off")
+    };
+    let all = [rule(lang, fields.rule), selected, whom, attribute, scopes, matching, note(lang, &fields.description)];
     let all = all.map(|input| input.typed_in(form));
     let offered = |input: Input| {
         let is_name = input.id == WHOM;
@@ -176,7 +184,13 @@ pub(super) async fn read(visitor: &Visitor) -> Result<Result<PolicyFields, Wrong
     }
     let (Some(rule), Some(matching), Some(selector)) = (rule, matching, selector) else { return Ok(Err(wrong)) };
     let description = trimmed(form.get(NOTE).unwrap_or_default()).to_owned();
-    Ok(Ok(PolicyFields { description, rule, matching, selector, scopes: typed_scopes(form, matching) }))
+    let attribute = form.get(ATTRIBUTE).map(trimmed).filter(|text| !text.is_empty()).map(PolicyFields::condition);
+    Ok(Ok(PolicyFields { description, rule, matching, selector, attribute, scopes: typed_scopes(form, matching) }))
+}
+
+/// The attribute that a policy asks for, as it is typed.
+pub(super) fn condition(fields: &PolicyFields) -> String {
+    fields.attribute.as_ref().map(|(name, value)| format!("{name}={value}")).unwrap_or_default()
 }
 
 /// What is wrong with a scope that was typed.
@@ -200,6 +214,8 @@ pub(super) fn refused(lang: Lang, fields: &PolicyFields, error: &CreatePolicyErr
         CreatePolicyError::Invalid(InvalidPolicy::NoScopes | InvalidPolicy::ScopesNeeded(_)) => {
             (SCOPES, "rules-of-access-scopes-needed")
         }
+        CreatePolicyError::Invalid(InvalidPolicy::Attribute) => (ATTRIBUTE, "rules-of-access-attribute-hint"),
+        CreatePolicyError::Invalid(InvalidPolicy::AttributeTooEarly) => (ATTRIBUTE, "refused-too-early"),
         CreatePolicyError::Invalid(InvalidPolicy::TooManyScopes) => (SCOPES, "rules-of-access-too-many-scopes"),
         CreatePolicyError::Invalid(InvalidPolicy::Scope { place, fault }) => {
             let scope = fields.scopes.as_ref().and_then(|scopes| scopes.get(*place)).map_or("", String::as_str);

@@ -48,5 +48,10 @@ pub(super) fn about(lang: Lang, name: &str, fields: &PolicyFields) -> String {
     };
     let named = fields.scopes.as_deref().unwrap_or_default().iter();
     let what = scopes(lang, fields.rule, named.map(|scope| (fields.matching, scope.as_str())));
-    fill(lang, key, &[("what", what), ("name", isolated(name))]).0
+    let says = fill(lang, key, &[("what", what), ("name", isolated(name))]).0;
+    let Some((attribute, value)) = &fields.attribute else { return says };
+    format!(
+        "{says} {}",
+        fill(lang, "rules-of-access-only-with", &[("attribute", isolated(&format!("{attribute}={value}")))]).0
+    )
 }

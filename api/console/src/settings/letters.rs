@@ -41,6 +41,7 @@ pub(super) fn name(lang: Lang, letter: Letter) -> String {
         Letter::AccountRemoved => "settings-letter-account-removed",
         Letter::ClientUnused => "settings-letter-client-unused",
         Letter::ClientEnded => "settings-letter-client-ended",
+        Letter::ReceiverOff => "settings-letter-receiver-off",
         Letter::EndsWaiting => "settings-letter-ends-waiting",
     })
 }

@@ -1,0 +1,158 @@
+//! `/reviews`: the campaigns that the visitor may see; with `name`, one with each of its accesses.
+
+use axum::response::Response;
+use serde_json::Value;
+use woad_authorisation::review::{self, NewReview, ReviewView};
+use woad_frame::error::PageError;
+use woad_frame::faults::Faults;
+use woad_frame::menu::Place;
+use woad_frame::outcome::Outcome;
+use woad_frame::text::Lang;
+use woad_frame::visitor::Visitor;
+use woad_frame::{address, moment};
+use woad_http::Services;
+use woad_http::page::PageCall;
+use woad_http::page::PageFault;
+use woad_identity::access::Right;
+use woad_identity::role::Holder;
+use woad_identity::{GroupId, UserId};
+
+use super::file;
+use crate::panel::{self, Button, Cell, Form, Panel, Part, cell_of, given, input, required, sent, table, tick};
+
+const AT: &str = "/reviews";
+
+fn href(id: &str) -> String {
+    address::of(AT, &[("name", id)])
+}
+
+fn state(lang: Lang, one: &ReviewView) -> String {
+    match one.state {
+        "collecting" => lang.text("reviews-collecting"),
+        "open" => lang.with("reviews-open", "time", moment::minute(lang, one.ends_ms).words),
+        _ => lang.text("reviews-closed"),
+    }
+}
+
+fn of_all(visitor: &Visitor, all: &[ReviewView], manages: bool) -> Panel {
+    let lang = visitor.lang();
+    let row = |one: &ReviewView| {
+        let about =
+            one.group.as_ref().or(one.application.as_ref()).cloned().unwrap_or_else(|| lang.text("app-roles-title"));
+        vec![
+            Cell::link(format!("{} ({})", one.name, one.id), href(&one.id.to_string())),
+            about.into(),
+            state(lang, one).into(),
+        ]
+    };
+    let mut parts = table(lang, &["column-name", "column-access", "panel-state"], all.iter().map(row));
+    if manages {
+        let inputs = vec![
+            required(lang, "called", ["column-name", ""], ""),
+            input(lang, "application", ["panel-application", "reviews-about-hint"], ""),
+            input(lang, "group", ["panel-group", ""], ""),
+            required(lang, "ends", ["panel-last-day", "panel-day-hint"], ""),
+            tick(lang, "withdraw", ["reviews-withdraws", ""], false),
+        ];
+        parts.extend([
+            Part::Heading(lang.text("reviews-new")),
+            Part::Form(Form::post(visitor, "new", inputs, "reviews-begin")),
+        ]);
+    }
+    Panel { title: lang.text("reviews-title"), notes: vec![lang.text("reviews-intro")], parts, ..Panel::default() }
+}
+
+async fn draw(visitor: &Visitor, id: &str, faults: Faults) -> Result<Response, PageError> {
+    let (lang, gone) = (visitor.lang(), || visitor.visit.fail(PageFault::NotFound));
+    let all =
+        panel::look(visitor, |view| review::list(view, visitor.realm(), &visitor.caller)).await?.unwrap_or_default();
+    let panel = if id.is_empty() {
+        of_all(visitor, &all, visitor.read(|view| visitor.has(view, Right::Administer)).await?)
+    } else {
+        let one = all.iter().find(|one| one.id.to_string() == id).ok_or_else(gone)?;
+        let mut items =
+            panel::report(visitor, "review", &[("review", id)].into_iter().collect()).await?.map_err(|_| gone())?;
+        if let Some(download) = file::download(visitor.asked("as"), &format!("review-{id}"), &items) {
+            return Ok(download);
+        }
+        // What waits for an answer comes first: a page shows only some.
+        let mut rows = std::mem::take(&mut items.rows);
+        rows.sort_by_cached_key(|row| (cell_of(&items, row, "answer"), cell_of(&items, row, "name")));
+        items.rows = rows;
+        let buttons = |row: &[Value]| {
+            let [kind, holder, whom, role, answer] =
+                ["holder", "id", "name", "role", "answer"].map(|column| cell_of(&items, row, column));
+            let fields = [(if kind == "user" { "user" } else { "group" }, holder.as_str()), ("role", role.as_str())];
+            let offered = [
+                ("reviews-keep", "keep", answer.is_empty()),
+                ("app-roles-withdraw", "withdraw", answer != "withdrawn"),
+            ];
+            let offered = offered.into_iter().filter(|(.., is_offered)| *is_offered);
+            Cell::buttons(
+                offered
+                    .map(|(key, act, _)| Button::new(lang.text(key), act, id).about(&format!("{whom} {role}"), &fields))
+                    .collect(),
+            )
+        };
+        let same: &[&str] = if one.group.is_some() { &["role", "holder", "answered"] } else { &["answered"] };
+        let mut parts = panel::shown(lang, &items, same, one.answers.then_some(&buttons));
+        parts.push(file::links(lang, AT, &[("name", id)]));
+        let notes = [state(lang, one)]
+            .into_iter()
+            .chain(one.withdraw_unanswered.then(|| lang.text("reviews-withdraws")))
+            .collect();
+        Panel {
+            title: one.name.clone(),
+            back: Some((AT, lang.text("reviews-title"))),
+            notes,
+            parts,
+            ..Panel::default()
+        }
+    };
+    Panel { action: AT.to_owned(), faults, ..panel }.draw(visitor, Place::Reports).await
+}
+
+pub(super) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visitor = Visitor::opening(services, call).await?;
+    draw(&visitor, visitor.asked("name"), Faults::none()).await
+}
+
+async fn begin(visitor: &Visitor) -> Result<Response, PageError> {
+    let ends_ms = match panel::day(visitor, "ends") {
+        Ok(ends_ms) => ends_ms,
+        Err(faults) => return draw(visitor, "", faults).await,
+    };
+    let (name, application, group) =
+        (sent(visitor, "called").to_owned(), given(visitor, "application"), given(visitor, "group"));
+    let new = NewReview { name, application, group, ends_ms, withdraw_unanswered: visitor.form().has("withdraw") };
+    match panel::change(visitor, |tx| review::create(tx, visitor.realm(), &new, &visitor.caller)).await? {
+        Ok(id) => visitor.tell(&href(&id.to_string()), Outcome::good(visitor.lang().text("panel-saved"))).await,
+        Err(refused) => {
+            let field = match refused.code {
+                "no-such-group" => "group",
+                "no-such-client" => "application",
+                _ => "ends",
+            };
+            draw(visitor, "", Faults::one(field, panel::words(visitor.lang(), &refused))).await
+        }
+    }
+}
+
+pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visitor = Visitor::sending(services, call).await?;
+    let (id, act) = (sent(&visitor, "name"), panel::act(&visitor));
+    let holder = UserId::parse(sent(&visitor, "user"))
+        .map(Holder::Person)
+        .or_else(|_| GroupId::parse(sent(&visitor, "group")).map(Holder::Group));
+    match (act, id.parse(), holder) {
+        ("new", ..) => begin(&visitor).await,
+        ("keep" | "withdraw", Ok(number), Ok(holder)) => {
+            let item = (number, holder, sent(&visitor, "role"));
+            let done =
+                panel::change(&visitor, |tx| review::answer(tx, visitor.realm(), item, act == "keep", &visitor.caller))
+                    .await?;
+            visitor.tell(&href(&number.to_string()), panel::outcome(visitor.lang(), done)).await
+        }
+        _ => draw(&visitor, id, Faults::none()).await,
+    }
+}
