@@ -127,6 +127,10 @@ bench-import: bench-build ## woadctl import file beside the same people made by 
 bench-directory: bench-build ## 50,000 people from slapd beside as many made by SCIM; PEOPLE=10000: as many
 	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" directory $(PEOPLE)'
 
+.PHONY: bench-decisions
+bench-decisions: bench-build ## policy decisions beside introspections, and tokens beside a dry run over 10⁵ people; PEOPLE=10000: as many
+	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" decisions $(PEOPLE)'
+
 .PHONY: bench-institutes
 bench-institutes: bench-build ## searches in the page for choosing an institute: among 10,000 beside the same among 100
 	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" institutes'

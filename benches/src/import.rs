@@ -19,7 +19,7 @@ const IN_FLIGHT: usize = 64;
 /// How often it is looked up how far an import is.
 const LOOK: Duration = Duration::from_millis(50);
 
-fn name(number: usize) -> String {
+pub(crate) fn name(number: usize) -> String {
     format!("import{number:07}")
 }
 
@@ -36,7 +36,7 @@ fn lines(count: usize) -> String {
 }
 
 /// Imports so many people. Says how many a second, and how many times as long the last tenth of them took as the first.
-async fn import(cluster: &Cluster, count: usize) -> anyhow::Result<(f64, f64)> {
+pub(crate) async fn import(cluster: &Cluster, count: usize) -> anyhow::Result<(f64, f64)> {
     let [node, _] = cluster.followers()?;
     let file = node.data().join("import.jsonl");
     std::fs::write(&file, lines(count))?;

@@ -10,6 +10,7 @@ mod bench;
 mod beside_writes;
 mod code;
 mod crowd;
+mod decisions;
 mod directory;
 mod disk;
 mod durable;
@@ -77,6 +78,7 @@ const USAGE: &str = "usage: woad-benches quick                (everything that i
                                             --families N, --tokens N: as many)\n\
     woad-benches lists [N]                 (a million people, or N, at one node, and every list of them)\n\
     woad-benches import [N]                (10⁵ people, or N, by `woadctl import file`, beside the same by SCIM)\n\
+    woad-benches decisions [N]             (policy decisions beside introspections; a dry run over 10⁵ people, or N)\n\
     woad-benches institutes                (searches among 10,000 institutes beside the same among 100)\n\
     woad-benches directory [N]             (50,000 people, or N, from slapd, beside as many by SCIM)\n\
     woad-benches backup [N]                (backup and restore of a million people, or N, beside tar, zstd and age)\n\
@@ -101,6 +103,8 @@ fn main() -> ExitCode {
         ["lists", count] => count.parse().context("no count of people").and_then(lists::run),
         ["import"] => import::run(100_000),
         ["import", count] => count.parse().context("no count of people").and_then(import::run),
+        ["decisions"] => decisions::run(100_000),
+        ["decisions", count] => count.parse().context("no count of people").and_then(decisions::run),
         ["institutes"] => institutes::run(),
         ["directory"] => directory::run(50_000),
         ["directory", count] => count.parse().context("no count of people").and_then(directory::run),

@@ -25,6 +25,7 @@ const PATIENCE: Duration = Duration::from_secs(15);
 #[derive(Clone, Debug)]
 pub struct Admin {
     socket: PathBuf,
+    patience: Duration,
 }
 
 /// Bytes of a body that are sent before it is looked whether there is an answer.
@@ -51,7 +52,13 @@ impl Admin {
     /// At this socket.
     #[must_use]
     pub const fn new(socket: PathBuf) -> Self {
-        Self { socket }
+        Self { socket, patience: PATIENCE }
+    }
+
+    /// One who waits for a report over everybody.
+    #[must_use]
+    pub fn patient(&self) -> Self {
+        Self { patience: 4 * PATIENCE, ..self.clone() }
     }
 
     /// Sends bytes as the body, announced as that media type; an empty type sends no header.
@@ -59,9 +66,9 @@ impl Admin {
     /// # Errors
     /// When there is no answer.
     pub async fn send(&self, method: &str, path: &str, media: &str, body: Bytes) -> Result<Answer> {
-        tokio::time::timeout(PATIENCE, self.exchange(method, path, media, body))
+        tokio::time::timeout(self.patience, self.exchange(method, path, media, body))
             .await
-            .with_context(|| format!("no answer in {PATIENCE:?}: {method} {path}"))?
+            .with_context(|| format!("no answer in {:?}: {method} {path}", self.patience))?
             .with_context(|| format!("{method} {path} at {}", self.socket.display()))
     }
 

@@ -111,6 +111,14 @@ impl Foreign {
         self
     }
 
+    /// Starts a server, which ends when it is dropped.
+    ///
+    /// # Errors
+    /// When it can't be started.
+    pub fn spawn(mut self) -> Result<tokio::process::Child> {
+        Ok(self.command.stdin(Stdio::null()).spawn()?)
+    }
+
     /// Runs it to its end; standard output, as far as it is UTF-8.
     ///
     /// # Errors

@@ -42,6 +42,12 @@ impl Hook {
         Ok(Self(requests))
     }
 
+    /// Each request that came, with its head.
+    #[must_use]
+    pub fn requests(&self) -> Vec<String> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
     /// A header's values, one for each request that came.
     ///
     /// # Errors
@@ -68,7 +74,7 @@ async fn serve(stream: TcpStream, tls: TlsAcceptor, pause: Duration, kept: Arc<M
     let request = String::from_utf8_lossy(&request).into_owned();
     kept.lock().unwrap_or_else(PoisonError::into_inner).push(request);
     tokio::time::sleep(pause).await;
-    stream.write_all(b"HTTP/1.1 204 No Content\r\n\r\n").await?;
+    stream.write_all(b"HTTP/1.1 204 No Content\r\nconnection: close\r\n\r\n").await?;
     Ok(stream.shutdown().await?)
 }
 

@@ -237,3 +237,28 @@ async fn introspection_asks_a_trusted_provider_about_its_own_tokens_alone() -> R
     ask(&token).await?.expect(503)?;
     world.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn accounts_outlive_their_organisation() -> Result<()> {
+    let (world, provider) = world(&json!({})).await?;
+    world.call("POST", "/groups", &json!({ "full_name": "acme" })).await?.expect(201)?;
+    let acme = json!({ "name": "Acme", "domains": ["OP.example"], "identity_manager": "op" });
+    world.call("PUT", "/organisations?group=acme", &acme).await?.expect(204)?;
+    let page = world.browser().open("/login?organisation=op.example").await?;
+    ensure!(says(&page, "Acme"), "{page:?}");
+    let mut ids = Vec::new();
+    for name in ["mira", "ben", "zoe"] {
+        let theirs =
+            with(&mira(), &json!({ "sub": name, "preferred_username": name, "email": format!("{name}@op.example") }));
+        let tokens = provider.sign_in(&world, "op", &theirs).await?;
+        ensure!(groups(&tokens)? == "/acme");
+        ids.push((name, claims(&tokens.access)?["sub"].take()));
+    }
+    let stranded = world.call("GET", "/reports/stranded?group=acme", &Value::Null).await?.json()?;
+    ensure!(stranded["rows"].as_array().is_some_and(|rows| rows.len() == 3), "{stranded}");
+    world.woadctl("organisation delete main acme --yes")?;
+    for (name, id) in ids {
+        ensure!(world.user(name).await?["id"] == id);
+    }
+    world.cluster.finish().await
+}

@@ -29,7 +29,7 @@ fn part(token: &str, place: usize) -> Result<Value> {
 async fn an_application_that_knows_only_keycloaks_addresses_signs_somebody_in() -> Result<()> {
     let world = exported(3).await?;
     let report = world.import(IMPORT).await?;
-    report.has_only("not carried", &["clients, wiki", "roles, editor"])?;
+    report.has_only("not carried", &["clients, wiki"])?;
     report.has("altered", &["clients, app", "https://app.example.org/any/*"])?;
     assert!(report.errors.contains("people 7"), "it counts before it writes: {}", report.errors);
     let (at, app) = (world.at(), Application::of(client("app", SECRET), BACK, Kind::Confidential));
