@@ -47,7 +47,7 @@ pub use joining::{
     registration, rules, uses,
 };
 pub use people::{app_role, group, idm, obstacle, organisation, own_data, review, role, user, voms};
-pub use realms::{realm, restore, settings};
+pub use realms::{applied, realm, restore, settings};
 pub use signing_in::{backchannel, continuation, csrf, factor, link, logout, password, pending, session, signin};
 pub use tables::{late_indexes, tables};
 pub use tokens::{

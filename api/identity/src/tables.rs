@@ -166,6 +166,9 @@ tables! {
     183 REVIEW_ITEMS: review::ReviewItems => Stays,
     184 ORGANISATIONS: organisation::Organisations => Nobody,
     185 CLIENT_FIGURES: figures::ClientFigures => Nobody,
+    186 APPLIED_ITEMS: crate::applied::AppliedItems => Nobody,
+    // Their id, enciphered, for as long as a token of theirs may live.
+    187 ERASED_SUBJECTS: token::ErasedSubjects => Stays,
 }
 
 /// Indexes that came to tables with records.

@@ -212,6 +212,7 @@ fn every_route_says_what_it_requires() {
             "POST /devicecode ClientCredentials",
             "POST /introspect ClientCredentials",
             "GET /authorizations ClientCredentials",
+            "POST /revocations ClientCredentials",
             "POST /revoke ClientCredentials",
             "POST /iam/api/client-registration Anyone",
             "GET /iam/api/client-registration/{client} Anyone",

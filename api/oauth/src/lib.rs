@@ -12,6 +12,7 @@ mod introspect;
 mod jwk;
 mod push;
 mod register;
+mod revocations;
 mod revoke;
 mod token;
 mod userinfo;
@@ -88,6 +89,7 @@ pub fn routes() -> Routes<Services> {
         .with(Route::post("/devicecode", device_code::handle).with_cors())
         .with(Route::post("/introspect", introspect::handle).with_cors())
         .with(Route::get("/authorizations", authorizations::handle))
+        .with(Route::post("/revocations", revocations::handle))
         .with(Route::post("/revoke", revoke::handle).with_cors())
         .with(Route::post("/iam/api/client-registration", register::create).with_cors())
         .with(Route::get("/iam/api/client-registration/{client}", register::show).with_cors())

@@ -211,6 +211,23 @@ impl<'a> View<'a> {
         pairs.iter().map(|(key, _)| M::Key::from_bytes(layout::typed_part(key))).collect()
     }
 
+    /// At most `limit` markers whose keys begin with `prefix` and come after the bytes `after`, with their revisions. Unguarded.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn markers_after<M: Marker>(
+        &self,
+        prefix: &impl Key,
+        after: Option<&[u8]>,
+        limit: usize,
+    ) -> Result<Vec<(M::Key, Revision)>, Abort> {
+        let first = layout::marker_key(M::ID, &prefix.to_bytes());
+        let from = after.map(|key| [layout::marker_key(M::ID, key), vec![0]].concat()).filter(|from| *from > first);
+        let pairs = self.kv.range(Keyspace::State, from.as_ref().unwrap_or(&first), &prefix_end(&first), limit)?;
+        let revision = |value: &[u8]| layout::revision_of(value).ok_or_else(|| Abort::corrupt("marker"));
+        pairs.iter().map(|(key, value)| Ok((M::Key::from_bytes(layout::typed_part(key))?, revision(value)?))).collect()
+    }
+
     /// The number of records in a table, expired ones that were not swept yet included. Walks them all.
     ///
     /// # Errors

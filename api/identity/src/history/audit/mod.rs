@@ -19,6 +19,7 @@ pub use remains::{EventRemain, EventRemains, complete};
 pub(crate) use remains::{erase_all, replace};
 pub use retention::{MAX_KEEP_DAYS, erase, retain};
 pub(crate) use search::of_chain;
+pub(crate) use search::revision_before;
 pub use search::{EventName, Found, MAX_LOOKED_AT, Search, UnknownEvent, in_cluster};
 
 pub use crate::event::{Actor, Said};

@@ -122,6 +122,15 @@ pub(crate) fn of_chain(
     Ok(Found { events, next: (next > since).then_some(next) })
 }
 
+/// The revision of a chain's last event before a time; zero: none is kept.
+pub(crate) fn revision_before(view: &View<'_>, chain: &str, at: Timestamp) -> Result<raft_store_core::Revision, Abort> {
+    let all = view.audit_base(chain)?.head.count + 1..view.audit_head(chain)?.count + 1;
+    let last = first_at(view, chain, all.clone(), at)? - 1;
+    let event =
+        all.contains(&last).then(|| view.audit_events(chain, last, 1)).transpose()?.and_then(|mut events| events.pop());
+    Ok(event.map_or(raft_store_core::Revision(0), |event| event.index))
+}
+
 /// The number of the first of these events that happened at a time or after it. They are ordered by time.
 fn first_at(view: &View<'_>, chain: &str, among: std::ops::Range<u64>, at: Timestamp) -> Result<u64, Abort> {
     let (mut low, mut high) = (among.start, among.end);

@@ -44,6 +44,9 @@ pub(super) fn forget(tx: &mut Tx<'_>, erased: &Stored<ErasedPeople>, names: &Nam
     for part in 0..PARTS {
         tx.forget_set::<ExchangedOfUser>(&(realm.clone(), names.id, part))?;
     }
+    if raft_store_core::Read::marker::<UserNotBefore>(tx, &of)?.is_some() {
+        crate::token::keep_erased(tx, realm, names.id)?;
+    }
     tx.forget_marker::<UserNotBefore>(&of);
     for address in erased.row.traces.iter().flat_map(|traces| &traces.addresses) {
         tx.forget_set::<UsersWithEmail>(&(realm.clone(), email_key(address)))?;

@@ -80,6 +80,7 @@ pub use end_dates::{
 };
 pub use inventory::{Inventory, inventory};
 pub use kind::Kind;
+pub(crate) use past_life::lost;
 pub use past_life::{PastLife, PastLives, life_of};
 pub use refresh_tokens::{UsedFamilies, take_refresh_families};
 pub use repeat::repeat;

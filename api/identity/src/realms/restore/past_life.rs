@@ -13,6 +13,11 @@ pub const fn life_of(revision: Revision) -> u64 {
     revision.0 >> LIFE_BITS
 }
 
+/// The first and the last revision of a past life that were not taken over.
+pub(crate) fn lost(life: u64, past: &PastLife) -> [u64; 2] {
+    [(past.last_revision + 1).max(life << LIFE_BITS), ((life + 1) << LIFE_BITS) - 1]
+}
+
 /// The record of a life of the cluster that ended by a restore.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct PastLife {

@@ -128,6 +128,12 @@ impl Signer {
         self.sign_under(self.header(typ), claims_json)
     }
 
+    /// Signs claims under a header with this `typ`, by which they are never taken for an access token.
+    pub(crate) fn sign_as(&self, typ: &str, claims_json: &[u8]) -> Result<String, SignError> {
+        let header = format!(r#"{{"kid":"{}","alg":"{}","typ":"{typ}"}}"#, self.kid, self.alg().name());
+        self.sign_under(&BASE64_URL_SAFE_NO_PAD.encode(header), claims_json)
+    }
+
     /// The same with any header, encoded.
     pub(super) fn sign_under(&self, header: &str, claims_json: &[u8]) -> Result<String, SignError> {
         self.sign(header, &RSA_PKCS1_SHA256, claims_json)
