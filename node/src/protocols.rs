@@ -7,7 +7,7 @@ use woad_frame::error::Pages;
 use woad_http::{Answers, Routes, Services, Shape, edge};
 
 /// The routes of each protocol.
-fn routes() -> [Routes<Services>; 9] {
+fn routes() -> [Routes<Services>; 10] {
     [
         woad_oauth::routes(),
         woad_authzen::routes(),
@@ -18,6 +18,7 @@ fn routes() -> [Routes<Services>; 9] {
         woad_iam::scim::routes(),
         woad_iam::routes(),
         woad_voms::routes(),
+        woad_admin::realm_routes(),
     ]
 }
 
@@ -29,7 +30,8 @@ pub fn https(services: Services) -> Router {
         routes().into_iter().map(|routes| routes.into_router(services.clone())).fold(Router::new(), Router::merge);
     let answers = Answers::from(Shape::OAuth).under("/scim", Shape::Scim).under("/voms", Shape::Problem);
     let answers = answers.under("/iam/api/client-registration", Shape::OAuth).under("/iam", Shape::Iam);
-    let answers = answers.under("/access/v1", Shape::Problem).with_pages(services.clone());
+    let answers =
+        answers.under("/access/v1", Shape::Problem).under("/v1/realms", Shape::Problem).with_pages(services.clone());
     edge::wrap_realms(router, answers, metrics, Some(services))
 }
 

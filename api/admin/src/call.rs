@@ -97,7 +97,7 @@ fn refused(error: &BodyError) -> Rejection {
     }
 }
 
-async fn body(incoming: &mut Incoming) -> Result<Bytes, Rejection> {
+pub(crate) async fn body(incoming: &mut Incoming) -> Result<Bytes, Rejection> {
     if incoming.has_body() { incoming.json_bytes().await.map_err(|error| refused(&error)) } else { Ok(Bytes::new()) }
 }
 

@@ -79,7 +79,7 @@ fn fields(body: &CreateClient<ClientPatch>) -> Result<ClientPatch, Problem> {
 }
 
 /// Names the address at fault: the domain's errors repeat no value, since they go into the answers of other protocols, too.
-fn check_redirects(fields: &ClientPatch) -> Result<(), Problem> {
+pub(crate) fn check_redirects(fields: &ClientPatch) -> Result<(), Problem> {
     let redirects =
         [("redirect_uris", &fields.redirect_uris), ("post_logout_redirect_uris", &fields.post_logout_redirect_uris)];
     for (field, uris) in redirects {

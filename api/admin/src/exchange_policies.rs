@@ -23,12 +23,12 @@ use crate::call::{Call, bad, not_found};
 pub(crate) struct ExchangePolicyView {
     id: u64,
     #[serde(flatten)]
-    policy: ExchangePolicy,
+    pub(crate) policy: ExchangePolicy,
     created_ms: u64,
 }
 
 impl ExchangePolicyView {
-    fn of(stored: &Stored<ExchangePolicies>) -> Result<Self, Abort> {
+    pub(crate) fn of(stored: &Stored<ExchangePolicies>) -> Result<Self, Abort> {
         let fields = stored.row.fields()?;
         let parts = |which: Which| match which {
             Which::Any => (None, None),

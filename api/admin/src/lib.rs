@@ -16,6 +16,7 @@ mod batch_test;
 mod call;
 mod clients;
 mod cluster;
+mod configuration;
 mod endings;
 mod errors;
 mod exchange_policies;
@@ -84,6 +85,7 @@ use operations::Operations;
 
 pub use backups::{BackupError, BackupStream, Backups};
 pub use cluster::support::{Machine, NodeReport};
+pub use configuration::realm_routes;
 pub use lifecycle::{InitError, Lifecycle, Running};
 pub use operator::{OperatorToken, TokenTooShort};
 pub use question::Question;
@@ -112,6 +114,7 @@ pub fn routes() -> Routes<Admin> {
         with_managers,
         with_vos,
         authorisation::operations,
+        configuration::operations,
     ];
     operations.into_iter().fold(Operations::new(), |operations, more| more(operations)).into_routes()
 }

@@ -21,7 +21,7 @@ use crate::users::UserRef;
 pub(crate) struct PolicyView {
     id: u64,
     #[serde(flatten)]
-    policy: Policy,
+    pub(crate) policy: Policy,
     created_ms: u64,
     modified_ms: u64,
     /// What `If-Match` of a change may name.
@@ -29,7 +29,7 @@ pub(crate) struct PolicyView {
 }
 
 impl PolicyView {
-    fn of(stored: &Stored<ScopePolicies>) -> Result<Self, Abort> {
+    pub(crate) fn of(stored: &Stored<ScopePolicies>) -> Result<Self, Abort> {
         let fields = stored.row.fields()?;
         let (user, group) = match fields.selector {
             Selector::Account(user) => (Some(user.to_string()), None),

@@ -206,7 +206,7 @@ pub(crate) enum Command {
     Webhook(mail::WebhookCommand),
     /// Write one file with what a developer needs to find a fault, without secrets and names of people.
     SupportBundle(support::SupportArgs),
-    /// Configuration that was made for another server.
+    /// A realm's configuration as files, and that of another server.
     #[command(subcommand)]
     Config(config::Command),
     /// Three nodes on this machine: people are loaded and sign in, one is suspended, and the leader is killed under load.

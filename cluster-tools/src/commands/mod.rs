@@ -134,7 +134,7 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
         Command::Demo(args) => return Ok(demo::run(args).await?),
         Command::Completion(args) => return completion::print(&args),
         Command::Man(args) => return completion::manual(&args),
-        Command::Config(command) => return config::run(command),
+        Command::Config(config::Command::FromIndigo(args)) => return config::from_indigo(args),
         command => command,
     };
     let operator = Operator { admin: Admin::new(&cli.connection)?, output: cli.output };
@@ -182,6 +182,7 @@ pub(crate) async fn run(cli: Cli) -> Result<(), Failure> {
         Command::Webhook(command) => mail::run_webhook(&operator, command).await,
         Command::Top(args) => top::run(&operator, args).await,
         Command::SupportBundle(args) => support::run(&operator, args).await,
+        Command::Config(config::Command::AsCode(command)) => config::as_code::run(&operator, command).await,
         Command::Config(_) | Command::Demo(_) | Command::Completion(_) | Command::Man(_) => Ok(()),
     }
 }

@@ -8,6 +8,7 @@ pub mod authorisation;
 pub mod backup;
 pub mod client;
 pub mod cluster;
+pub mod configuration;
 pub mod csv;
 mod endpoint;
 pub mod erasure;

@@ -1,5 +1,6 @@
-//! `woadctl config …`: configuration that was made for another server.
+//! `woadctl config …`: a realm's configuration as files, and configuration that was made for another server.
 
+pub(crate) mod as_code;
 mod env;
 mod given;
 mod issuer;
@@ -30,6 +31,8 @@ pub(crate) enum Command {
     /// Translate INDIGO IAM's configuration into that of a node, and into commands that make the realm.
     #[command(after_help = FORMS)]
     FromIndigo(FromIndigoArgs),
+    #[command(flatten)]
+    AsCode(as_code::Command),
 }
 
 #[derive(Args)]
@@ -84,8 +87,7 @@ fn translated(files: &[PathBuf], realm_id: Option<String>) -> Result<(String, Ve
     Ok((node, steps))
 }
 
-pub(crate) fn run(command: Command) -> Result<(), Failure> {
-    let Command::FromIndigo(args) = command;
+pub(crate) fn from_indigo(args: FromIndigoArgs) -> Result<(), Failure> {
     let (node, steps) = translated(&args.files, args.realm_id)?;
     let Some(path) = args.out else { return write(&format!("{node}\n{}", script(&steps, true))) };
     write_new(&path, &node)?;

@@ -1,0 +1,15 @@
+//! Configuration as code: exporting a realm's configuration, planning a change, and applying it.
+//!
+//! A plan is made by doing the change in a transaction that is not committed, and reading the item before and after. So whatever
+//! the domain refuses or rewrites is refused or rewritten in the plan, and a plan after an apply is empty.
+
+mod apply;
+mod author;
+mod export;
+mod item;
+mod plan;
+mod routes;
+mod section;
+
+pub(crate) use routes::operations;
+pub use routes::realm_routes;

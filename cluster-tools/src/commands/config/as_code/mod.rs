@@ -1,0 +1,121 @@
+//! `woadctl config export`, `plan`, `apply` and `drift`. The node compares and writes; this reads the files and shows its answers.
+
+mod files;
+mod node;
+mod shown;
+
+use std::path::PathBuf;
+
+use clap::{Args, Subcommand};
+use serde_json::json;
+use woad_wire::configuration::{Action, Step};
+
+use crate::commands::Operator;
+use crate::failure::Failure;
+use crate::output::write;
+use files::Files;
+use node::Node;
+
+#[derive(Subcommand)]
+pub(crate) enum Command {
+    /// Print a realm's configuration as YAML, without people, memberships and secrets.
+    Export(ExportArgs),
+    /// Show what applying files would change.
+    Plan(FileArgs),
+    /// Make a realm what files say. After an interruption, run it again.
+    Apply(ApplyArgs),
+    /// Show what was changed by hand and differs from files, and by whom. Exits with 1 if there is any.
+    Drift(FileArgs),
+}
+
+#[derive(Args)]
+pub(crate) struct ExportArgs {
+    /// The realm.
+    realm: String,
+}
+
+#[derive(Args)]
+pub(crate) struct FileArgs {
+    /// The realm.
+    realm: String,
+    /// A YAML file; may be repeated. A section that no file has is left alone, and an empty one means "none".
+    #[arg(long = "file", value_name = "FILE", required = true)]
+    files: Vec<PathBuf>,
+}
+
+#[derive(Args)]
+pub(crate) struct ApplyArgs {
+    #[command(flatten)]
+    of: FileArgs,
+    /// Refuse unless the plan is still the one with this id.
+    #[arg(long, value_name = "ID")]
+    plan: Option<String>,
+    /// Delete what the files' sections don't have.
+    #[arg(long)]
+    delete: bool,
+    /// Undo changes by hand that differ from the files.
+    #[arg(long)]
+    overwrite: bool,
+}
+
+fn show(operator: &Operator, steps: &[Step], id: &str) -> Result<(), Failure> {
+    operator.output.show(&json!({ "id": id, "steps": steps }), |_| shown::plan(steps, id))
+}
+
+/// Requires that nothing is refused, unless another step may remove the cause.
+fn is_possible(steps: &[Step]) -> Result<(), Failure> {
+    let has_others = steps.iter().any(|step| step.refusal.is_none() && step.action != Action::Compare);
+    let refused =
+        steps.iter().find_map(|step| Some((step, step.refusal.as_ref().filter(|why| !(why.may_pass && has_others))?)));
+    refused.map_or(Ok(()), |(step, why)| {
+        Err(Failure::Stopped(format!("{}: {}; nothing was done", shown::place(step.section, &step.name), why.detail)))
+    })
+}
+
+fn is_allowed(steps: &[Step], id: &str, args: &ApplyArgs) -> Result<(), Failure> {
+    let (deletions, by_hand) =
+        (steps.iter().map(|step| step.deletions).sum::<usize>(), steps.iter().filter(|step| step.by_hand).count());
+    let why = if args.plan.as_ref().is_some_and(|read| read.trim() != id) {
+        "the realm or the files have changed since that plan was made: read this one".to_owned()
+    } else if by_hand != 0 && !args.overwrite {
+        format!("changes by hand would be undone ({by_hand}): take them into the files, or add --overwrite")
+    } else if deletions != 0 && !args.delete {
+        format!("this deletes ({deletions}): add --delete if that is meant")
+    } else {
+        return is_possible(steps);
+    };
+    Err(Failure::Stopped(format!("{why}; nothing was done")))
+}
+
+pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
+    let of = match &command {
+        Command::Export(ExportArgs { realm }) => {
+            let document = Node { operator, realm }.export().await?;
+            return if operator.output.is_table() {
+                write(&files::text(&document)?)
+            } else {
+                operator.output.show(&document, |_| String::new())
+            };
+        }
+        Command::Plan(of) | Command::Drift(of) | Command::Apply(ApplyArgs { of, .. }) => of,
+    };
+    let (node, files) = (Node { operator, realm: &of.realm }, Files::read(&of.files)?);
+    let items = node.with_deletions(&files).await?;
+    let mut steps = node.plan(&items, files.exported_at).await?;
+    let id = shown::id(&steps);
+    match &command {
+        Command::Apply(args) => {
+            show(operator, &steps, &id)?;
+            is_allowed(&steps, &id, args)?;
+            node.apply(items, &steps).await
+        }
+        Command::Drift(_) => {
+            steps.retain(|step| {
+                step.by_hand || !step.compared.is_empty() || (step.action == Action::Delete && !step.applied)
+            });
+            operator.output.show(&json!({ "steps": steps }), |_| shown::drift(&steps))?;
+            if steps.is_empty() { Ok(()) } else { Err(Failure::Findings(steps.len())) }
+        }
+        Command::Plan(_) | Command::Export(_) => show(operator, &steps, &id).and_then(|()| is_possible(&steps)),
+    }
+}

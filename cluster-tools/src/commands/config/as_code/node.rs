@@ -1,0 +1,139 @@
+//! The requests that export, plan and apply, in pieces that a node takes.
+
+use std::collections::BTreeMap;
+
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+use woad_wire::Endpoint;
+use woad_wire::configuration::{
+    APPLY, Applied, EXPORT, Fields, Form, Items, LIST, MAX_ITEMS, PLAN, Page, Plan, Section, Step, Wanted,
+};
+
+use super::files::{EXPORTED_AT, Files};
+use super::shown::place;
+use crate::admin::Call;
+use crate::commands::Operator;
+use crate::failure::Failure;
+use crate::output::note;
+
+/// Bytes of items after which no other one joins a request. A node takes a mebibyte.
+const PIECE_BYTES: usize = 256 * 1024;
+
+pub(super) struct Node<'a> {
+    pub(super) operator: &'a Operator,
+    pub(super) realm: &'a str,
+}
+
+fn pieces(items: &[Wanted]) -> Vec<Vec<Wanted>> {
+    let (mut all, mut bytes) = (Vec::<Vec<Wanted>>::new(), 0);
+    for item in items {
+        let own = json!(item).to_string().len();
+        if let Some(last) = all.last_mut().filter(|last| last.len() < MAX_ITEMS && bytes + own <= PIECE_BYTES) {
+            last.push(item.clone());
+        } else {
+            all.push(vec![item.clone()]);
+            bytes = 0;
+        }
+        bytes += own;
+    }
+    all
+}
+
+impl Node<'_> {
+    async fn ask<T: DeserializeOwned>(&self, call: impl Fn() -> Call) -> Result<T, Failure> {
+        serde_json::from_value(self.operator.admin.insist(call).await?).map_err(|_| Failure::Answer)
+    }
+
+    async fn send<T: DeserializeOwned>(&self, endpoint: &Endpoint<Items>, items: &Items) -> Result<T, Failure> {
+        self.ask(|| Call::send(endpoint, &[self.realm], items)).await
+    }
+
+    /// A whole section, with the position before it was read.
+    async fn section(&self, section: Section) -> Result<(BTreeMap<String, Fields>, u64), Failure> {
+        let (mut all, mut after, mut position) = (BTreeMap::new(), None, u64::MAX);
+        loop {
+            let page: Page =
+                self.ask(|| Call::ask(&EXPORT, &[self.realm, section.name()]).perhaps("after", after.as_ref())).await?;
+            all.extend(page.items);
+            (after, position) = (page.next, position.min(page.position));
+            if after.is_none() {
+                return Ok((all, position));
+            }
+        }
+    }
+
+    pub(super) async fn export(&self) -> Result<Value, Failure> {
+        let mut document = Fields::new();
+        for (section, name, form) in Section::ALL {
+            let (mut items, position) = self.section(section).await?;
+            document.entry(EXPORTED_AT).or_insert(position.into());
+            let value = match form {
+                Form::Named => json!(items),
+                Form::Single => items.remove("").unwrap_or_default().into(),
+                Form::List => items.remove("").and_then(|mut item| item.remove(LIST)).unwrap_or_default(),
+            };
+            document.insert(name.to_owned(), value);
+        }
+        Ok(document.into())
+    }
+
+    /// The files' items, and then those that their sections don't have, to be deleted: last what others may need.
+    pub(super) async fn with_deletions(&self, files: &Files) -> Result<Vec<Wanted>, Failure> {
+        let mut all: Vec<Wanted> = files.sections.values().flat_map(BTreeMap::values).cloned().collect();
+        for (&section, items) in files.sections.iter().rev().filter(|(section, _)| section.form() == Form::Named) {
+            let surplus = self.section(section).await?.0.into_keys().rev().filter(|name| !items.contains_key(name));
+            all.extend(surplus.map(|name| Wanted {
+                section,
+                name,
+                fields: None,
+                secrets: BTreeMap::new(),
+                seen: None,
+            }));
+        }
+        Ok(all)
+    }
+
+    pub(super) async fn plan(&self, items: &[Wanted], exported_at: Option<u64>) -> Result<Vec<Step>, Failure> {
+        let mut steps = Vec::new();
+        for items in pieces(items) {
+            steps.extend(self.send::<Plan>(&PLAN, &Items { items, exported_at }).await?.steps);
+        }
+        Ok(steps)
+    }
+
+    /// Applies items, again and again those that wait for others. Nothing is deleted before all else has succeeded.
+    pub(super) async fn apply(&self, mut items: Vec<Wanted>, steps: &[Step]) -> Result<(), Failure> {
+        let seen: BTreeMap<_, _> = steps.iter().map(|step| ((step.section, step.name.as_str()), &step.seen)).collect();
+        for item in &mut items {
+            item.seen = seen.get(&(item.section, item.name.as_str())).map(|seen| (*seen).clone());
+        }
+        let (others, deletions) = items.into_iter().partition(|item| item.fields.is_some());
+        for mut left in [others, deletions] {
+            while !Vec::is_empty(&left) {
+                let mut waiting = Vec::new();
+                for items in pieces(&left) {
+                    let items = Items { items, exported_at: None };
+                    let refusals = self.send::<Applied>(&APPLY, &items).await?.refusals;
+                    waiting.extend(items.items.into_iter().zip(refusals).filter_map(|(item, why)| Some((item, why?))));
+                    if waiting.iter().any(|(_, why)| !why.may_pass) {
+                        break;
+                    }
+                }
+                if let Some((item, why)) = waiting.iter().find(|(_, why)| !why.may_pass || waiting.len() == left.len())
+                {
+                    let rest = "Other steps were done: woadctl config plan shows what is left";
+                    return Err(Failure::Stopped(format!(
+                        "{}: {}. {rest}",
+                        place(item.section, &item.name),
+                        why.detail
+                    )));
+                }
+                left = waiting.into_iter().map(|(item, _)| item).collect();
+            }
+        }
+        if self.operator.output.is_table() && !steps.is_empty() {
+            note("applied");
+        }
+        Ok(())
+    }
+}
