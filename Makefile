@@ -25,12 +25,14 @@ demo: ## three nodes on this machine, one killed under load; ARGS=--check ends w
 	@$(SH) 'exec "$$CARGO_TARGET_DIR/debug/woadctl" demo $(ARGS)'
 
 .PHONY: package
-package: ## packages for Debian and EL, a container image, the list of what is in them and checksums, in dist/
+package: ## packages for Debian and EL, a container image, the Python wheel, the list of what is in them and checksums, in dist/; WOAD_SIGNING_KEY=FILE: signed
 	@$(STEP) 'set-up' scripts/setup.sh package
 	@$(STEP) 'build (release)' $(RELEASE)
 	@$(STEP) 'packages' scripts/package.sh dist
 	@$(STEP) 'container image' scripts/image.sh dist
+	@$(STEP) 'wheel' scripts/wheel.sh dist
 	@$(STEP) 'bill of materials' scripts/bill_of_materials.sh dist
+	@$(STEP) 'signatures' scripts/sign.sh dist
 
 .PHONY: test
 test: ## all tests, with real processes
@@ -44,6 +46,10 @@ test: ## all tests, with real processes
 .PHONY: test-full
 test-full: export WOAD_FULL = 1
 test-full: test ## the same, each test at its full size
+
+.PHONY: test-sites
+test-sites: ARGS = --run-ignored only -E 'binary(authorisation) & test(/^sites::/)'
+test-sites: test ## Keystone and Rucio, as docs/integrations.md sets them up
 
 .PHONY: providers
 providers: ## the tests with directories and providers; from their results, the table in docs/identity-managers.md

@@ -55,6 +55,8 @@ BACKUP = "woad-backup"
 ATTRIBUTE_CERTIFICATES = "woad-attribute-certificates"
 # SAML's messages and metadata.
 SAML = "woad-saml"
+# The library with which services check tokens.
+VERIFY = "woad-verify"
 # What operators' programs and the administration API say to each other.
 WIRE = "woad-wire"
 # What node and woadctl both know of each setting.
@@ -92,6 +94,7 @@ def allowed(name, folder, members):
         FIELDS: set(),
         ATTRIBUTE_CERTIFICATES: set(),
         SAML: set(),
+        VERIFY: set(),
         IDENTITY: {CORE, ATTRIBUTE_CERTIFICATES, FIELDS, SAML},
         ENROLMENT: {IDENTITY, CORE},
         DIRECTORY: {IDENTITY, CORE, FIELDS, SAML},
@@ -124,7 +127,7 @@ def allowed(name, folder, members):
 
 def allowed_in_tests(name, folder, target):
     """Whether the crate `name` in `folder` may have `target` as a dev-dependency, whatever `allowed` says."""
-    if target == AUTHENTICATOR:
+    if target == AUTHENTICATOR or (name, target) == (AUTHORISATION, HTTP):
         return True
     # Not for the domain: its tests would get a second copy of the domain with the realm.
     return name in MAY_TEST_ANYTHING or (target == TEST_REALM and folder.startswith("api/") and name != IDENTITY)

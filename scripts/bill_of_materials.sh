@@ -15,5 +15,5 @@ for name in woad woadctl; do
             >"$out/$name.cdx.json"
 done
 cd "$out"
-rm -f SHA256SUMS
+rm -f SHA256SUMS ./*.asc
 sha256sum -- * >SHA256SUMS

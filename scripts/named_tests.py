@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Fails if the pages on security name a test that does not exist."""
+"""Fails if the pages on security and standards name a test that does not exist."""
 
 import re
 import subprocess
@@ -7,7 +7,7 @@ import sys
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
-PAGES = ("docs/security-model.md", "docs/security-tests.md")
+PAGES = ("docs/security-model.md", "docs/security-tests.md", "docs/standards.md")
 # The last cell of a row, in a table whose last column is headed "tests".
 TABLE = re.compile(r"^\|.*\| tests \|\n((?:\|.*\n)+)", re.MULTILINE)
 NAME = re.compile(r"`([a-z0-9_]+)`")

@@ -108,6 +108,7 @@ if wants test; then
     [[ -d /usr/share/samba/setup ]] && have_tool samba || clients+=(samba-ad-dc samba-ad-provision samba-dsdb-modules samba-vfs-modules)
     # SAML as others write it, and two identity providers.
     have xmlsec1 || clients+=(xmlsec1)
+    have gpg && have gpg-agent || clients+=(gpg gpg-agent)
     [[ -d /usr/share/simplesamlphp/www ]] || clients+=(simplesamlphp php-cli php-xml php-mbstring)
     [[ -d /usr/share/lemonldap-ng/portal ]] || clients+=(liblemonldap-ng-portal-perl liblasso-perl libxml-simple-perl libio-string-perl)
     [[ -e /usr/lib/apache2/modules/mod_auth_mellon.so ]] || clients+=(libapache2-mod-auth-mellon)

@@ -1,0 +1,17 @@
+//! Says whether the token in `AUTHORIZATION` may read `/data/run3`.
+
+use std::env::var;
+use std::io::Write as _;
+
+use woad_verify::{Request, Settings, Verifier};
+
+#[tokio::main]
+async fn main() -> Result<(), Box<dyn std::error::Error>> {
+    let _ = rustls::crypto::aws_lc_rs::default_provider().install_default();
+    let settings =
+        Settings::new(&var("ISSUER")?, "https://storage.example.org", &var("CLIENT_ID")?, &var("CLIENT_SECRET")?);
+    let verifier = Verifier::new(settings, reqwest::Client::new());
+    verifier.refresh().await?;
+    let token = verifier.check(&Request { authorization: &var("AUTHORIZATION")?, ..Request::default() })?;
+    Ok(writeln!(std::io::stdout(), "{}", token.allows("storage.read", "/data/run3"))?)
+}

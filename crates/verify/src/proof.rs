@@ -1,0 +1,86 @@
+//! A request, and whether it proves what its token is bound to (RFC 9449, RFC 8705).
+
+use std::collections::BTreeSet;
+
+use jsonwebtoken::jwk::{Jwk, ThumbprintHash};
+use parking_lot::Mutex;
+use serde::Deserialize;
+use serde_json::Value;
+
+use crate::jws::{self, Key};
+use crate::settings::LEEWAY;
+
+/// Proofs that are remembered. Beyond so many in two minutes they are refused.
+const MOST_PROOFS: usize = 1_000_000;
+
+/// What a request has presented. For tokens that are not bound, `authorization` is enough.
+#[derive(Clone, Copy, Default)]
+pub struct Request<'a> {
+    /// Its header `Authorization`.
+    pub authorization: &'a str,
+    /// Its header `DPoP`.
+    pub dpop: Option<&'a str>,
+    /// Its method.
+    pub method: &'a str,
+    /// Its address. Take scheme and host from your configuration, never from the request.
+    pub url: &'a str,
+    /// The client certificate of its TLS connection, in DER.
+    pub certificate: Option<&'a [u8]>,
+}
+
+impl std::fmt::Debug for Request<'_> {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str("Request")
+    }
+}
+
+#[derive(Deserialize)]
+struct Claims {
+    jti: String,
+    htm: String,
+    htu: String,
+    iat: f64,
+    ath: String,
+}
+
+/// Proofs that this process has taken, by when each was made.
+#[derive(Default)]
+pub(crate) struct Used(Mutex<BTreeSet<(u64, String)>>);
+
+impl Used {
+    /// Whether the request has a new proof by the key with this thumbprint.
+    fn takes(&self, request: &Request<'_>, (token, thumbprint): (&str, &str), now: u64) -> Option<()> {
+        let text = request.dpop.filter(|text| text.len() <= 8192)?;
+        let header = jws::header(text).filter(|header| header.get("typ").is_some_and(|kind| kind == "dpop+jwt"))?;
+        let jwk = Jwk::deserialize(header.get("jwk").filter(|jwk| jwk.get("d").is_none())?).ok()?;
+        let proof: Claims = Key::new(&jwk, header.get("alg")?)?.signed(text)?;
+        let made = std::time::Duration::try_from_secs_f64(proof.iat).ok()?.as_secs();
+        let fits = jwk.thumbprint(ThumbprintHash::SHA256).ok()? == thumbprint
+            && (proof.htm.as_str(), Some(proof.htu.as_str())) == (request.method, request.url.split(['?', '#']).next())
+            && proof.ath == jws::hashed(token.as_bytes(), 32)
+            && made.abs_diff(now) <= LEEWAY;
+        let mut used = self.0.lock();
+        *used = used.split_off(&(now.saturating_sub(2 * LEEWAY), String::new()));
+        let id = jws::hashed(format!("{thumbprint} {}", proof.jti).as_bytes(), 16);
+        (fits && used.len() < MOST_PROOFS && used.insert((made, id))).then_some(())
+    }
+
+    /// Whether a request proves the claim `cnf` of its token. One that this version does not know is never proved.
+    pub(crate) fn proves(
+        &self,
+        request: &Request<'_>,
+        (is_dpop, token): (bool, &str),
+        cnf: Option<&Value>,
+        now: u64,
+    ) -> bool {
+        let Some(cnf) = cnf else { return !is_dpop };
+        let only = |name| cnf.as_object().filter(|all| all.len() == 1)?.get(name)?.as_str();
+        match (only("jkt"), only("x5t#S256")) {
+            (Some(key), _) => is_dpop && self.takes(request, (token, key), now).is_some(),
+            (_, Some(certificate)) => {
+                !is_dpop && request.certificate.is_some_and(|der| jws::hashed(der, 32) == certificate)
+            }
+            _ => false,
+        }
+    }
+}

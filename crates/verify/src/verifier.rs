@@ -1,0 +1,142 @@
+//! Checking a request by what was read last.
+
+use std::sync::Arc;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+use parking_lot::RwLock;
+use serde_json::Value;
+
+use crate::known::{Known, NotRead};
+use crate::proof::{Request, Used};
+use crate::refused::Refused;
+use crate::settings::{LEEWAY, Settings};
+use crate::token::Token;
+
+const MAX_TOKEN: usize = 8192;
+
+/// Checks tokens of one realm for one service. Clones share what was read.
+#[derive(Clone)]
+pub struct Verifier(Arc<Shared>);
+
+struct Shared {
+    settings: Settings,
+    http: reqwest::Client,
+    known: RwLock<Option<Arc<Known>>>,
+    /// One reads at a time, so that an older list never replaces a newer one.
+    reading: tokio::sync::Mutex<()>,
+    used: Used,
+}
+
+impl std::fmt::Debug for Verifier {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.0.settings.fmt(f)
+    }
+}
+
+fn seconds(time: SystemTime) -> u64 {
+    time.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs()
+}
+
+/// The revision that a token was issued from, and all that an entry of the list may be about if it concerns the token.
+fn concerns(token: &Token) -> Option<(u64, Vec<String>)> {
+    let [id, client, subject] = ["jti", "client_id", "sub"].map(|claim| token.text(claim));
+    let ["w1", revision, grant, _] = id.split('.').collect::<Vec<_>>()[..] else { return None };
+    let about = vec![
+        "realm".to_owned(),
+        format!("token {id}"),
+        format!("grant {grant}"),
+        format!("client {client}"),
+        // An exchanged token may be about another client.
+        format!("client {subject}"),
+        format!("subject {subject}"),
+        format!("consent {subject} {client}"),
+    ];
+    (!client.is_empty() && !subject.is_empty()).then_some((u64::from_str_radix(revision, 16).ok()?, about))
+}
+
+impl Verifier {
+    /// One that has read nothing yet, and so lets nothing pass. `http` says whose certificates are trusted.
+    #[must_use]
+    pub fn new(settings: Settings, http: reqwest::Client) -> Self {
+        Self(Arc::new(Shared {
+            settings,
+            http,
+            known: RwLock::default(),
+            reading: tokio::sync::Mutex::default(),
+            used: Used::default(),
+        }))
+    }
+
+    /// Reads the keys, and what was revoked since the last time.
+    ///
+    /// # Errors
+    /// See [`NotRead`].
+    pub async fn refresh(&self) -> Result<(), NotRead> {
+        let _turn = self.0.reading.lock().await;
+        let old = self.0.known.read().clone();
+        let new = Known::read(&self.0.http, &self.0.settings, old.as_deref(), seconds(SystemTime::now())).await?;
+        *self.0.known.write() = Some(Arc::new(new));
+        Ok(())
+    }
+
+    /// Refreshes for ever: every 30 seconds, or more often if the settings need that. Failures are logged.
+    pub async fn keep_fresh(self) {
+        let shortest = self.0.settings.max_list_age.min(self.0.settings.max_keys_age);
+        loop {
+            if let Err(error) = self.refresh().await {
+                tracing::warn!(%error, "keys and revocations were not read");
+            }
+            tokio::time::sleep((shortest / 4).clamp(Duration::from_secs(1), Duration::from_secs(30))).await;
+        }
+    }
+
+    /// The request's token, if it counts. Asks nobody.
+    ///
+    /// # Errors
+    /// See [`Refused`].
+    pub fn check(&self, request: &Request<'_>) -> Result<Token, Refused> {
+        self.check_at(request, SystemTime::now())
+    }
+
+    /// The same by another clock.
+    ///
+    /// # Errors
+    /// See [`Refused`].
+    pub fn check_at(&self, request: &Request<'_>, now: SystemTime) -> Result<Token, Refused> {
+        let (Shared { settings, used, .. }, now) = (&*self.0, seconds(now));
+        let longest = settings.max_list_age.min(settings.max_keys_age).as_secs();
+        let is_fresh =
+            |known: &Arc<Known>| now.saturating_sub(known.read_at) <= longest && known.read_at <= now + LEEWAY;
+        let known = self.0.known.read().clone().filter(is_fresh).ok_or(Refused::Stale)?;
+
+        let (scheme, text) = request
+            .authorization
+            .split_once(' ')
+            .filter(|(_, text)| text.len() <= MAX_TOKEN)
+            .ok_or(Refused::Invalid)?;
+        let is_dpop = scheme.eq_ignore_ascii_case("DPoP");
+        let claims = known
+            .keys
+            .signed(text, &[None, Some("at+jwt")])
+            .filter(|_| is_dpop || scheme.eq_ignore_ascii_case("Bearer"));
+        let token = claims.map(Token).filter(|token| token.text("iss") == settings.issuer).ok_or(Refused::Invalid)?;
+        let (revision, about) = concerns(&token).ok_or(Refused::Invalid)?;
+        let time = |claim| token.0.get(claim).map(Value::as_u64);
+        let (Some(Some(ends)), Some(begins)) = (time("exp"), time("nbf").unwrap_or(Some(0))) else {
+            return Err(Refused::Invalid);
+        };
+        if now >= ends || begins > now + LEEWAY {
+            return Err(Refused::Expired);
+        }
+        // The list names people as its client's sector knows them, so it says nothing of those in another's tokens.
+        let is_of_other_sector =
+            token.text("sector") != known.list.sector && token.subject() != token.text("client_id");
+        if is_of_other_sector || !token.texts("aud").any(|named| settings.audiences.iter().any(|own| own == named)) {
+            return Err(Refused::Audience);
+        }
+        if known.list.ends(revision, &about) {
+            return Err(Refused::Revoked);
+        }
+        if used.proves(request, (is_dpop, text), token.0.get("cnf"), now) { Ok(token) } else { Err(Refused::Unproved) }
+    }
+}

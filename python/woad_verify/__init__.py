@@ -1,0 +1,11 @@
+"""Checks Woad's access tokens without asking Woad each time.
+
+A Verifier reads the realm's keys and its list of revocations. When these are older than the application allows,
+nothing passes.
+"""
+
+from ._known import NotReadError
+from ._token import Token
+from ._verifier import RefusedError, Verifier
+
+__all__ = ["NotReadError", "RefusedError", "Token", "Verifier"]
