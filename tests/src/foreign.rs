@@ -119,6 +119,14 @@ impl Foreign {
         Ok(self.command.stdin(Stdio::null()).spawn()?)
     }
 
+    /// Starts a program that answers lines with lines, and ends when it is dropped.
+    ///
+    /// # Errors
+    /// When it can't be started.
+    pub fn piped(mut self) -> Result<tokio::process::Child> {
+        Ok(self.command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn()?)
+    }
+
     /// Runs it to its end; standard output, as far as it is UTF-8.
     ///
     /// # Errors

@@ -18,6 +18,13 @@ fn unpack(release: &str, archive: &str, to: &Path) -> Result<()> {
     Ok(())
 }
 
+fn applies_its_export(node: &Node, realm: &str, file: &Path) -> Result<()> {
+    std::fs::write(file, woadctl(node, &["config", "export", realm])?)?;
+    let done = woadctl(node, &["config", "apply", realm, "--file", &file.to_string_lossy()])?;
+    ensure!(done == "nothing to change\n", "{done}");
+    Ok(())
+}
+
 /// The realm of the release's data at this node.
 fn endpoint(cluster: &Cluster, facts: &Facts) -> Result<Endpoint> {
     Endpoint::behind_proxy(cluster.node(0)?.https_address, cluster.authority.pem(), &facts.text("/issuer")?)
@@ -59,6 +66,8 @@ async fn a_released_data_folder_opens_whole_and_its_level_rises() -> Result<()> 
         facts.serves(&at).await.context(release)?;
         facts.serves_what_ends(&at).await.context(release)?;
         rises(cluster.node(0)?, &copy.path().join("backups")).await.context(release)?;
+        applies_its_export(cluster.node(0)?, &facts.text("/realm")?, &copy.path().join("realm.yaml"))
+            .context(release)?;
 
         // Years may have passed since.
         cluster.node_mut(0)?.terminate().await?;

@@ -1,0 +1,38 @@
+"""Rucio's REST server on SQLite, set as docs/integrations.md says. Prints what it makes of each token.
+
+The argument is JSON: folder, issuer, client_id, client_secret, subject, tokens.
+"""
+
+import json
+import os
+import sys
+from importlib import import_module
+from pathlib import Path
+
+asked = json.loads(sys.argv[1])
+folder, issuer = Path(asked["folder"]), asked["issuer"]
+client = {"client_id": asked["client_id"], "client_secret": asked["client_secret"], "redirect_uris": []}
+(folder / "idpsecrets.json").write_text(json.dumps({"woad": {"issuer": issuer, **client, "SCIM": client}}))
+(folder / "rucio.cfg").write_text(f"""
+[database]
+default = sqlite:///{folder}/rucio.db
+[api]
+endpoints = accounts
+[oidc]
+idpsecrets = {folder}/idpsecrets.json
+admin_issuer = woad
+expected_audience = rucio
+expected_scope = openid profile
+""")
+os.environ["RUCIO_CONFIG"] = str(folder / "rucio.cfg")
+
+# Rucio reads its configuration when it is imported.
+import_module("rucio.db.sqla.util").build_database()
+kinds, mira = import_module("rucio.db.sqla.constants"), import_module("rucio.common.types").InternalAccount("mira")
+import_module("rucio.core.account").add_account(mira, kinds.AccountType.USER, "mira@example.org")
+identity = f"SUB={asked['subject']}, ISS={issuer}"
+import_module("rucio.core.identity").add_account_identity(identity, kinds.IdentityType.OIDC, mira, "mira@example.org")
+server = import_module("rucio.web.rest.flaskapi.v1.main").application.test_client()
+answers = [server.get("/accounts/mira", headers={"X-Rucio-Auth-Token": token}).status_code for token in asked["tokens"]]
+own = import_module("rucio.core.oidc").request_token("https://storage.example.org", "storage.read:/data", False)
+print(json.dumps({"answers": answers, "own": own}))

@@ -1,0 +1,41 @@
+"""woad_verify at the command of a test. Each line of standard input is a case, or null for a refresh.
+
+Arguments: issuer, audience, client id, secret. Answers with a line of JSON.
+"""
+
+import json
+import sys
+from typing import Any
+
+from woad_verify import NotReadError, RefusedError, Verifier
+
+issuer, audience, client_id, secret = sys.argv[1:]
+usual = Verifier(issuer, audience, client_id, secret)
+patient = Verifier(issuer, audience, client_id, secret, max_list_age=2 * 86_400, max_keys_age=2 * 86_400)
+
+
+def refreshed() -> bool:
+    try:
+        usual.refresh()
+        patient.refresh()
+    except NotReadError:
+        return False
+    return True
+
+
+def checked(case: dict[str, Any]) -> object:
+    given = {name: case[name] for name in ("dpop", "method", "url") if name in case}
+    certificate = case["certificate"].encode() if "certificate" in case else None
+    try:
+        verifier = patient if case.get("patient") else usual
+        token = verifier.check(case["authorization"], certificate=certificate, now=case["at"], **given)
+    except RefusedError as refused:
+        return refused.reason
+    if "path" in case:
+        return token.allows("storage.read", case["path"])
+    return token.is_in(case["group"]) if "group" in case else "passed"
+
+
+for line in sys.stdin:
+    asked = json.loads(line)
+    print(json.dumps(refreshed() if asked is None else checked(asked)), flush=True)

@@ -1,0 +1,219 @@
+//! `woadctl config export`, `plan`, `apply` and `drift`.
+
+use std::fmt::Write as _;
+
+use anyhow::{Context as _, Result, ensure};
+use serde_json::{Value, json};
+use woad_tests::{Client, Foreign, eventually, program, sized};
+
+use crate::world::{PATIENCE, World};
+
+const SECRET: &str = "a secret of the to-do list, long enough";
+const NOTHING: &str = "nothing to change\n";
+
+impl World {
+    /// Runs a command on a file with this text, beside the files that the example names.
+    fn config(&self, words: &str, text: &str) -> Result<String> {
+        self.woadctl(&format!("config {words} --file {}", self.file("realm.yaml", text)?.display()))
+    }
+
+    fn refuses(&self, words: &str, text: &str, why: &str) -> Result<()> {
+        let said =
+            self.config(words, text).err().with_context(|| format!("{words} is not refused: {why}"))?.to_string();
+        ensure!(said.contains(why) && !said.contains(SECRET), "{said}");
+        Ok(())
+    }
+
+    /// The steps of `plan` or `drift`, whatever their exit code.
+    fn steps(&self, command: &str, text: &str) -> Result<Value> {
+        let (socket, file) = (self.cluster.nodes[self.place].data().join("woad.sock"), self.file("realm.yaml", text)?);
+        let mut woadctl = std::process::Command::new(program("woadctl")?);
+        let output = woadctl
+            .arg("--socket")
+            .arg(socket)
+            .args(["-o", "json", "config", command, "main", "--file"])
+            .arg(file)
+            .output()?;
+        Ok(serde_json::Deserializer::from_slice(&output.stdout).into_iter::<Value>().next().context("no output")??)
+    }
+
+    async fn takes(&self, secret: &str) -> Result<bool> {
+        let todo = Client { id: "todo".to_owned(), secret: secret.to_owned() };
+        Ok(self.cluster.nodes[0].https.ask_token(&todo, "storage.read:/lab").await?.status == 200)
+    }
+}
+
+/// A realm to which the example was applied, and the example.
+async fn applied() -> Result<(World, String)> {
+    let world = World::new(1).await?;
+    world.woadctl("client delete main todo --yes")?;
+    let example = |name| std::fs::read_to_string(format!("{}/todo/{name}", env!("CARGO_MANIFEST_DIR")));
+    for name in ["todo.cedar", "todo.cedarschema"] {
+        world.file(name, &example(name)?)?;
+    }
+    for name in ["todo.secret", "campus.secret"] {
+        world.file(name, &format!("{SECRET}\r\n"))?;
+    }
+    world.cluster.secret(SECRET);
+    let text = example("realm.yaml")?;
+    let done = world.config("apply main --delete", &text)?;
+    ensure!(done.contains("+ clients todo") && !done.contains(SECRET), "{done}");
+    Ok((world, text))
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn after_an_apply_the_plan_is_empty_and_the_old_secret_works() -> Result<()> {
+    let (world, text) = applied().await?;
+    let exported = world.woadctl("config export main")?;
+    ensure!(!exported.contains(SECRET));
+    let events = || world.woadctl("audit search main");
+    let before = events()?;
+    for same in [&text, &exported, &format!("\u{feff}{}", text.replace('\n', "\r\n"))] {
+        let done = world.config("apply main", same)?;
+        ensure!(done == NOTHING, "{done}");
+    }
+    ensure!(events()? == before);
+
+    let changed = text.replace("    allow_introspection: true\n", "").replace("client_id: woad", "client_id: iam");
+    let plan = world.config("plan main", &changed)?;
+    ensure!(
+        plan.contains("allow_introspection: true -> unset") && plan.contains("2 to change") && !plan.contains("secret"),
+        "{plan}"
+    );
+    world.config("apply main", &changed)?;
+    ensure!(world.config("plan main", &changed)? == NOTHING && world.takes(SECRET).await?);
+    let another = SECRET.to_uppercase();
+    world.file("todo.secret", &another)?;
+    ensure!(world.config("apply main", &changed)?.contains("secret: is written"));
+    ensure!(world.takes(&another).await? && !world.takes(SECRET).await?);
+
+    for (old, new, why) in [
+        ("client_name:", "clientname:", "clientname"),
+        ("{file: todo.secret}", SECRET, "by reference"),
+        ("{file: campus.secret}", SECRET, "by reference"),
+        ("{file: todo.secret}", "{env: WOAD_NOT_SET}", "WOAD_NOT_SET is not set"),
+        ("[client_credentials]", "[magic]", "grant_types"),
+        ("roles:", "rolls:", "none of the sections"),
+        ("groups: [lab/editors]", "groups: [lab/nobody]", "lab/nobody"),
+        ("  lab: {", "  lab/editors: {", "duplicate"),
+    ] {
+        world.refuses("plan main", &changed.replace(old, new), why)?;
+    }
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_missing_section_is_not_managed_and_an_empty_one_deletes_only_with_an_extra_word() -> Result<()> {
+    let world = World::new(1).await?;
+    for group in ["cms", "cms/pilots"] {
+        world.woadctl(&format!("group create main {group}"))?;
+    }
+    ensure!(world.config("plan main", "scopes: []\n")? == NOTHING);
+    let plan = world.config("plan main", "groups: []\n")?;
+    ensure!(
+        plan.contains("- groups cms\n") && plan.contains("- groups cms/pilots\n") && plan.contains("2 to delete"),
+        "{plan}"
+    );
+    world.refuses("plan main", "groups:\n", "write [] for none")?;
+    world.refuses("apply main", "groups: []\n", "add --delete")?;
+    world.refuses("apply main", "scope_policies: []\n", "add --delete")?;
+    world.refuses("plan main", "groups: {CMS: {}}\n", "called cms")?;
+    ensure!(world.config("plan main", "groups: []\n")? == plan);
+    world.config("apply main --delete", "groups: []\n")?;
+    ensure!(world.config("plan main", "groups: []\n")? == NOTHING);
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_change_by_hand_is_shown_with_its_author_and_not_overwritten() -> Result<()> {
+    let (world, text) = applied().await?;
+    ensure!(world.config("drift main", &text)? == "no drift\n");
+    let renamed = text.replace("To-do list", "Tasks");
+    let id = world.steps("plan", &renamed)?["id"].as_str().context("no id")?.to_owned();
+    ensure!(world.config("drift main", &renamed)? == "no drift\n");
+    world.call("PATCH", "/clients/todo", &json!({ "client_uri": "https://todo.example/" })).await?.expect(200)?;
+    let drift = world.steps("drift", &text)?;
+    let author = drift["steps"][0]["author"][0].as_str().unwrap_or_default();
+    ensure!(drift["steps"][0]["changes"][0]["field"] == "client_uri" && author.starts_with("operator "), "{drift}");
+    world.refuses("drift main", &text, "1 to see to")?;
+    world.refuses("apply main", &renamed, "--overwrite")?;
+    world.refuses(&format!("apply main --overwrite --plan {id}"), &renamed, "since that plan was made")?;
+    // Once the files have the change, it stands in nobody's way.
+    let taken_over =
+        renamed.replace("    allow_introspection", "    client_uri: https://todo.example/\n    allow_introspection");
+    let id = world.steps("plan", &taken_over)?["id"].as_str().context("no id")?.to_owned();
+    world.config(&format!("apply main --plan {id}"), &taken_over)?;
+
+    // A secret that was replaced by hand may have leaked.
+    world.call("POST", "/clients/todo/rotate-secret", &Value::Null).await?.expect(200)?;
+    world.refuses("apply main", &taken_over, "--overwrite")?;
+    ensure!(!world.takes(SECRET).await?);
+    world.config("apply main --overwrite", &taken_over)?;
+    ensure!(world.takes(SECRET).await?);
+
+    // So it is between an export and the first apply.
+    world.woadctl("group create main atlas")?;
+    let exported = world.woadctl("config export main")?;
+    world.call("PATCH", "/groups/name:atlas", &json!({ "description": "by hand" })).await?.expect(200)?;
+    world.refuses("apply main", &exported, "--overwrite")?;
+    let late = json!({ "items": [{ "section": "groups", "name": "atlas", "fields": {}, "seen": "0" }] });
+    let late = world.call("POST", "/configuration/apply", &late).await?.expect(200)?.body;
+    ensure!(late.contains("after the plan was made"), "{late}");
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_client_applies_at_any_node_and_after_a_kill_it_ends_the_same() -> Result<()> {
+    let mut world = World::new(3).await?;
+    let ci = json!({ "client_name": "CI", "grant_types": ["client_credentials"], "scope": "iam:admin.read iam:admin.write" });
+    let robot =
+        world.realm.client_of(&world.cluster.nodes[0].admin, &json!({ "client_id": "ci", "client": ci })).await?;
+    let count = sized(250, 10_000);
+    let mut text =
+        "realm: {issuer: 'https://other.example/'}\nsettings: {access_token_alg: RS256}\nclients:\n".to_owned();
+    writeln!(text, "  ci: {ci}")?;
+    for number in 0..count {
+        writeln!(text, "  c{number:05}: {{client_name: Robot {number}, grant_types: [client_credentials]}}")?;
+    }
+    let (file, trusted) = (world.file("many.yaml", &text)?, world.file("woad.pem", world.cluster.authority.pem())?);
+    let apply = |token: &str, realm: &str| {
+        let words = ["config", "apply", realm, "--url", &world.realm.issuer, "--delete", "--file"];
+        anyhow::Ok(
+            Foreign::new(&program("woadctl")?)
+                .args(words)
+                .arg(&file)
+                .arg("--ca-file")
+                .arg(&trusted)
+                .env("WOAD_OPERATOR_TOKEN", token),
+        )
+    };
+    let https = world.cluster.nodes[2].https.clone();
+    let token = async |scope| anyhow::Ok(woad_tests::Tokens::of(https.ask_token(&robot, scope).await?)?.access);
+    let (reading, writing) = (token("iam:admin.read").await?, token("iam:admin.write").await?);
+    for (token, realm) in [(&https.token(&world.todo).await?, "main"), (&reading, "main"), (&writing, "other")] {
+        let refused = apply(token, realm)?.output(PATIENCE).await.err().context("not refused")?.to_string();
+        ensure!(refused.contains("exit status: 1"), "{refused}");
+    }
+    world.call("GET", "/clients/c00000", &Value::Null).await?.expect(404)?;
+
+    let (first, again) = (apply(&writing, "main")?.spawn()?, apply(&writing, "main")?);
+    let has_begun =
+        async || world.call("GET", "/clients/c00003", &Value::Null).await.ok().filter(|answer| answer.status == 200);
+    eventually("it has begun", sized(1, 4) * PATIENCE, has_begun).await?;
+    drop(first);
+    let leader = world.cluster.leader(&[0, 1, 2]).await?;
+    world.cluster.nodes[leader].kill().await?;
+    world.cluster.nodes[leader].start(None)?;
+    world.cluster.nodes[leader].ready().await?;
+    let done = again.output(6 * PATIENCE).await?;
+    ensure!(
+        done.contains("access_token_alg: stays") && done.contains("issuer: stays") && done.contains("- clients todo"),
+        "{done}"
+    );
+
+    let exported = world.woadctl("config export main")?;
+    ensure!(exported.matches("client_name: ").count() == count + 1 && exported.contains("access_token_alg: ES256"));
+    ensure!(world.config("apply main", &exported)? == NOTHING);
+    ensure!(world.config("plan main", &text.replace("RS256", "ES256"))?.ends_with(NOTHING));
+    world.cluster.finish().await
+}
