@@ -75,32 +75,44 @@ async fn decisions(cluster: &Cluster, people: &[String], report: &mut Report) ->
     Ok(())
 }
 
+/// The ids of those who would lose a scope if it were denied to the group.
+async fn named_by(admin: &Admin, cluster: &Cluster) -> anyhow::Result<Vec<String>> {
+    let trial = json!({ "with": { "rule": "DENY", "group": "editors", "scopes": ["compute.create"] } });
+    let (mut named, mut after) = (Vec::new(), String::new());
+    loop {
+        let path = format!("/v1/realms/{}/scope-policy-dry-run?after={after}", cluster.realm.id);
+        let page = admin.post(&path, &trial).await?.expect(200)?.json()?;
+        named.extend(
+            page["rows"].as_array().context("no rows")?.iter().filter_map(|row| row[0].as_str()).map(str::to_owned),
+        );
+        if page["complete"] == true {
+            return Ok(named);
+        }
+        page["next"].as_str().context("the dry run is not complete")?.clone_into(&mut after);
+    }
+}
+
 async fn dry_run(cluster: &Cluster, members: &[String], report: &mut Report) -> anyhow::Result<()> {
     let ([follower, _], ask) = (cluster.followers()?, ask_token());
     let calm = cluster.call(follower)?.thinking(THINKS);
-    let trial = json!({ "with": { "rule": "DENY", "group": "editors", "scopes": ["compute.create"] } });
     let (mut alone, mut beside, mut took) = (Rates::default(), Rates::default(), Duration::ZERO);
     for _ in 0..3 {
         let start = Instant::now();
         alone.add(load::run(&calm, CLIENTS, &Until::new(&ask, &|| start.elapsed() > 2 * EACH)).await?);
         let (over, start) = (Cell::new(false), Instant::now());
         let trying = async {
-            let path = format!("/v1/realms/{}/scope-policy-dry-run", cluster.realm.id);
-            let answer = follower.admin.patient().post(&path, &trial).await;
+            let named = named_by(&follower.admin.patient(), cluster).await;
             over.set(true);
-            answer?.expect(200)?.json()
+            named
         };
         let is_over = || over.get();
         let until = Until::new(&ask, &is_over);
-        let (table, rate) = futures::join!(trying, load::run(&calm, CLIENTS, &until));
-        let table = table?;
-        let named: Vec<&Value> = table["rows"].as_array().context("no rows")?.iter().map(|row| &row[0]).collect();
-        let is_exact = named.len() == members.len() && members.iter().all(|id| named.iter().any(|one| *one == id));
+        let (named, rate) = futures::join!(trying, load::run(&calm, CLIENTS, &until));
+        let named = named?;
         ensure!(
-            table["complete"] == true && is_exact,
-            "the dry run names {} people; complete: {}",
-            named.len(),
-            table["complete"]
+            named.len() == members.len() && members.iter().all(|id| named.contains(id)),
+            "the dry run names {} people",
+            named.len()
         );
         beside.add(rate?);
         took = start.elapsed();

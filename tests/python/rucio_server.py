@@ -27,9 +27,11 @@ expected_scope = openid profile
 os.environ["RUCIO_CONFIG"] = str(folder / "rucio.cfg")
 
 # Rucio reads its configuration when it is imported.
-import_module("rucio.db.sqla.util").build_database()
+import_module("rucio.db.sqla.models").register_models(import_module("rucio.db.sqla.session").get_engine())
+import_module("rucio.db.sqla.util").create_base_vo()
 kinds, mira = import_module("rucio.db.sqla.constants"), import_module("rucio.common.types").InternalAccount("mira")
-import_module("rucio.core.account").add_account(mira, kinds.AccountType.USER, "mira@example.org")
+with import_module("rucio.db.sqla.session").db_session(kinds.DatabaseOperationType.WRITE) as session:
+    import_module("rucio.core.account").add_account(mira, kinds.AccountType.USER, "mira@example.org", session=session)
 identity = f"SUB={asked['subject']}, ISS={issuer}"
 import_module("rucio.core.identity").add_account_identity(identity, kinds.IdentityType.OIDC, mira, "mira@example.org")
 server = import_module("rucio.web.rest.flaskapi.v1.main").application.test_client()

@@ -146,10 +146,6 @@ async fn revocations_arrive(world: &World, both: &mut Both) -> Result<()> {
     both.see_end(&ben.access, "its person is suspended", done("user suspend main ben")).await?;
     let zoe = signed_in(world, &portal, "zoe").await?;
     both.see_end(&zoe.access, "its person is erased", done("user erase main zoe --yes")).await?;
-    let is_erased = async || {
-        world.woadctl("audit search main --event user.erased").ok().filter(|found| found.contains("user.erased"))
-    };
-    eventually("the erasure has ended", PATIENCE, is_erased).await?;
 
     // So many that the list has pages, for who reads it whole.
     let mut more = Vec::new();

@@ -146,6 +146,22 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) 
     Ok(TxDecision::Commit(Ok(())))
 }
 
+/// Whether this is a client's secret, for whoever may replace it.
+///
+/// # Errors
+/// When the caller may not, or storage fails.
+pub fn has_secret(
+    read: &impl Read,
+    realm: &RealmId,
+    id: &ClientId,
+    secret: &ClientSecret,
+    caller: &Caller,
+) -> Result<bool, Abort> {
+    access::may_manage(read, realm, caller, id)?;
+    let kept = super::get(read, realm, id)?.map(|client| client.row.secrets).unwrap_or_default();
+    Ok(secret::SecretKey::load(read, realm)?.proves(id.as_str(), secret.reveal(), &kept))
+}
+
 /// Replaces the client's secret by `secret`, which must be fresh. The old one ceases to work at once.
 ///
 /// # Errors

@@ -51,7 +51,7 @@ pub use kinds::{
     AssertionAlg, AuthMethod, CertificateName, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType, ServedGrant,
 };
 pub use lifecycle::{
-    NoSecretUsed, NoSuchClient, NoSuchClientOr, SecretEnds, delete, rotate_secret, set_active, update,
+    NoSecretUsed, NoSuchClient, NoSuchClientOr, SecretEnds, delete, has_secret, rotate_secret, set_active, update,
 };
 pub use object::{ClientObject, object};
 pub use patch::{ClientPatch, InvalidClient};
@@ -66,7 +66,6 @@ pub use uris::is_redirect as is_redirect_uri;
 
 pub(crate) use lifecycle::drop_client;
 
-use crate::access::Caller;
 use crate::ids::{ClientId, RealmId};
 use crate::realm;
 
@@ -98,22 +97,6 @@ fn put(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, row: &Client) -> Result<
 /// When storage fails.
 pub fn name(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Option<String>, Abort> {
     Ok(get(read, realm, id)?.map(|client| client.row.client_name))
-}
-
-/// Whether this is a client's secret, for whoever may replace it.
-///
-/// # Errors
-/// When the caller may not, or storage fails.
-pub fn has_secret(
-    read: &impl Read,
-    realm: &RealmId,
-    id: &ClientId,
-    secret: &ClientSecret,
-    caller: &Caller,
-) -> Result<bool, Abort> {
-    crate::access::may_manage(read, realm, caller, id)?;
-    let kept = get(read, realm, id)?.map(|client| client.row.secrets).unwrap_or_default();
-    Ok(secret::SecretKey::load(read, realm)?.proves(id.as_str(), secret.reveal(), &kept))
 }
 
 /// At most `limit` clients of a realm by id, after `after`; never more than [`MAX_PAGE`].
