@@ -118,6 +118,7 @@ bench: bench-quick ## the same, then 10⁶ people, 10⁶ families, 10⁷ tokens,
 	@$(SH) 'WOAD_BENCH_JSON=docs/performance-backup.json WOAD_PEERS="$$(scripts/peers.sh)" \
 		exec "$$CARGO_TARGET_DIR/release/woad-benches" backup $(PEOPLE)'
 	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" directory'
+	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" decisions'
 	@$(SH) 'exec "$$CARGO_TARGET_DIR/release/woad-benches" institutes'
 	@python3 scripts/performance.py tables
 

@@ -153,8 +153,15 @@ impl Slapd {
     ///
     /// # Errors
     /// When it does not run.
-    pub fn hang(&self) -> Result<()> {
-        self.signal(Signal::STOP)
+    pub async fn hang(&self) -> Result<()> {
+        self.signal(Signal::STOP)?;
+        // Until each thread has stopped, one may still answer the beginning of a request.
+        let threads = format!("/proc/{}/task", self.child.as_ref().and_then(Child::id).context("slapd does not run")?);
+        let is_stopped = |thread: std::fs::DirEntry| {
+            std::fs::read_to_string(thread.path().join("status")).is_ok_and(|status| status.contains("State:\tT"))
+        };
+        let look = async || std::fs::read_dir(&threads).ok()?.flatten().all(is_stopped).then_some(());
+        crate::wait::eventually("slapd has stopped", std::time::Duration::from_secs(30), look).await.map(drop)
     }
 
     /// Its address for TLS.

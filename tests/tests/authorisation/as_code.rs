@@ -66,13 +66,18 @@ async fn after_an_apply_the_plan_is_empty_and_the_old_secret_works() -> Result<(
     let (world, text) = applied().await?;
     let exported = world.woadctl("config export main")?;
     ensure!(!exported.contains(SECRET));
-    let events = || world.woadctl("audit search main");
-    let before = events()?;
+    let events = async || {
+        anyhow::Ok(
+            world.call("GET", "/configuration/sections/realm", &Value::Null).await?.expect(200)?.json()?["position"]
+                .take(),
+        )
+    };
+    let before = events().await?;
     for same in [&text, &exported, &format!("\u{feff}{}", text.replace('\n', "\r\n"))] {
         let done = world.config("apply main", same)?;
         ensure!(done == NOTHING, "{done}");
     }
-    ensure!(events()? == before);
+    ensure!(events().await? == before);
 
     let changed = text.replace("    allow_introspection: true\n", "").replace("client_id: woad", "client_id: iam");
     let plan = world.config("plan main", &changed)?;

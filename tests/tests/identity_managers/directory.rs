@@ -169,7 +169,7 @@ async fn the_next_server_answers_when_the_first_one_hangs() -> Result<()> {
     world.change("lab", &json!({ "servers": servers, "bind_password": Slapd::SECRET })).await?;
     let tokens = world.sign_in("alice").await?;
     second.modify(&leaves("cms", "alice"))?;
-    first.hang()?;
+    first.hang().await?;
     let start = Instant::now();
     ensure!(!groups(&world.refresh(&tokens).await?)?.contains("cms"));
     println!("the second server had answered after {:?}", start.elapsed());
