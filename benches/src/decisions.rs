@@ -124,7 +124,8 @@ async fn dry_run(cluster: &Cluster, members: &[String], report: &mut Report) -> 
         "ms",
     );
     let note = format!("it names exactly the {} members in {:.1} s", members.len(), took.as_secs_f64());
-    report.add(row.beside_figure("without it", p99(&alone)?, p99(&beside)? / p99(&alone)?).note(note));
+    let without = format!("without it {:.1} ms, ratio {:.2}", p99(&alone)?, p99(&beside)? / p99(&alone)?);
+    report.add(row.beside_text(&without).note(note));
     Ok(())
 }
 
