@@ -67,7 +67,7 @@ have make || missing+=(make)
 # The guides, whose command blocks are tests, use curl and jq. The gate's own scripts run on Python too.
 if wants test && ! have curl; then missing+=(curl); fi
 if wants package && ! have jq; then missing+=(jq); fi
-if wants test && ! python_ready; then missing+=(python3-venv); fi
+if { wants test || wants package; } && ! python_ready; then missing+=(python3-venv); fi
 # Browsers and relying parties: where there is no apt-get to bring them, the tests that need them are listed as not exercised.
 clients=()
 if wants bench; then
