@@ -83,7 +83,12 @@ pub(super) fn write(
 ) -> Outcome<Written> {
     let Wanted { section, name, secrets, .. } = wanted;
     if (section.form() == Form::Named) == name.is_empty() {
-        return Err(bad("Items of this section have a name, or those of that one have none").into());
+        return Err(bad(if name.is_empty() {
+            "The item needs a name"
+        } else {
+            "This section is one item, whose name is empty"
+        })
+        .into());
     }
     if let Some(field) =
         secrets.keys().next().filter(|_| !matches!(section, Section::Clients | Section::IdentityManagers))
