@@ -1,7 +1,7 @@
 # Installs Woad on the hosts of the group `woad`, the first of which makes the cluster that the others join. Run again, it
 # changes nothing. Beside this file it needs the package and, in a folder for each host, server.pem and server.key.
 #
-#   ansible-playbook -i inventory ansible.yml -e package=woad_0.3.0-1_amd64.deb -e service=iam.example.org
+#   ansible-playbook -i inventory ansible.yml -e package=woad_0.4.0-1_amd64.deb -e service=iam.example.org
 #
 # Secrets go by standard input and stay out of the output, also with -v.
 - hosts: woad

@@ -73,9 +73,11 @@ impl Level {
     pub const CERTIFICATE_SESSIONS: Self = Self(2);
     /// Roles with a range and an end, sign-ins of several steps, and messages that outlive the leader that sends them.
     pub const PEOPLE: Self = Self(3);
+    /// Every stored format that is new in release 0.4.
+    pub const RELEASE_0_4: Self = Self(4);
     /// The highest level this binary understands. A new cluster begins at it; others are raised by their operators, once every
     /// member understands it.
-    pub const SUPPORTED: Self = Self::PEOPLE;
+    pub const SUPPORTED: Self = Self::RELEASE_0_4;
 
     /// What a cluster can do from this level on, for its operators.
     #[must_use]
@@ -88,6 +90,7 @@ impl Level {
             3 => {
                 "roles with a range and an end, sign-ins of several steps, messages that outlive the leader that sends them"
             }
+            4 => "outbox budgets by realm and destination, access reviews that can be cancelled and held",
             _ => "something that this version does not know",
         }
     }
