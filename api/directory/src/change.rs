@@ -133,7 +133,7 @@ fn drafted(
         (None, Some(_)) if all.len() >= MAX_MANAGERS => Err(NotChanged::TooMany),
         (None, Some(preset)) => of_preset(realm, id, preset),
         (Some(old), None) if change.if_revision.is_some_and(|read| read != old.revision) => Err(NotChanged::Changed),
-        (Some(old), None) => Ok(Source { revision: Revision(0), ..old.clone() }),
+        (Some(old), None) => Ok(Source { revision: Revision::UNCOMMITTED, ..old.clone() }),
     };
     let new = match begun.and_then(|source| changed(source, change)) {
         Ok(new) => new,
@@ -167,7 +167,7 @@ fn of_preset(realm: &RealmId, id: &ManagerId, preset: &str) -> Result<Source, No
         realm: realm.clone(),
         id: id.clone(),
         kind: preset.kind,
-        revision: Revision(0),
+        revision: Revision::UNCOMMITTED,
         values: values.map(|(setting, value)| (setting.name.to_owned(), value.to_owned())).collect(),
         secrets: BTreeMap::new(),
     })

@@ -65,7 +65,7 @@ impl Shell {
     /// With the name and logo of an organisation in place of the realm's.
     #[must_use]
     pub fn of_organisation(self, own: Option<Stored<Organisations>>) -> Self {
-        let Some(Stored { key, row, revision }) = own else { return self };
+        let Some(Stored { key, row, revision, .. }) = own else { return self };
         let logo = (!row.logo.is_empty()).then(|| format!("/woad/logo?organisation={}&v={}", key.1, revision.0));
         Self { organisation: row.name, logo, ..self }
     }

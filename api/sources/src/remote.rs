@@ -81,7 +81,9 @@ impl Remote {
             return Ok(None);
         };
         let remote = Self::new(services, &source).map_err(|_| Abort::corrupt("settings of an identity manager"))?;
-        all.0.lock().insert(key, Arc::clone(&remote));
+        if source.revision.is_committed() {
+            all.0.lock().insert(key, Arc::clone(&remote));
+        }
         Ok(Some(remote))
     }
 

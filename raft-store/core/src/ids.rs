@@ -58,6 +58,21 @@ number!(
     u32
 );
 
+impl Revision {
+    /// The revision of the rows, markers and epochs that the current transaction has written, until it commits.
+    ///
+    /// It is greater than every committed revision and the same for all of the transaction's writes, as the revision of the
+    /// commit will be. A comparison of two revisions therefore gives the same result inside the transaction as after it.
+    pub const UNCOMMITTED: Self = Self(u64::MAX);
+
+    /// Whether this is the revision of a commit. Only a committed revision identifies a row's content, so a cache that is
+    /// keyed by revision must not keep anything else.
+    #[must_use]
+    pub const fn is_committed(self) -> bool {
+        self.0 != Self::UNCOMMITTED.0
+    }
+}
+
 impl Level {
     /// The level of the first release.
     pub const FIRST: Self = Self(1);

@@ -144,7 +144,7 @@ pub trait Read {
     /// When storage fails; pass it on.
     fn epoch<S: Set>(&self, of: &S::Prefix) -> Result<Option<Revision>, Abort>;
 
-    /// When a marker was last touched.
+    /// When a marker was last touched; [`Revision::UNCOMMITTED`] if that was in the current transaction.
     ///
     /// # Errors
     /// When storage fails; pass it on.

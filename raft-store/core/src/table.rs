@@ -91,15 +91,24 @@ pub trait Marker: 'static {
     const ID: MarkerId;
 }
 
-/// A record as read.
+/// A record as read. Only the store assigns revisions: other crates get a record by reading it, or from [`Stored::uncommitted`].
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Stored<T: Table> {
     /// Its key.
     pub key: T::Key,
     /// Its fields.
     pub row: T::Row,
-    /// The revision at which it was last written. Zero: by this transaction.
+    /// The revision at which it was last written; [`Revision::UNCOMMITTED`] if that was in the current transaction.
     pub revision: Revision,
+}
+
+impl<T: Table> Stored<T> {
+    /// A record that the current transaction has written, or a draft that is not stored at all.
+    #[must_use]
+    pub const fn uncommitted(key: T::Key, row: T::Row) -> Self {
+        Self { key, row, revision: Revision::UNCOMMITTED }
+    }
 }
 
 /// Why a write was refused: another record holds this key.

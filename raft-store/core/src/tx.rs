@@ -122,7 +122,7 @@ impl<'a> Tx<'a> {
     fn own<T: Table>(&self, pending: &Pending, key: &T::Key) -> Result<Option<Stored<T>>, Abort> {
         match pending {
             Pending::Put { fields, expires } if expires.is_none_or(|at| self.view.now() < at) => {
-                Ok(Some(Stored { key: key.clone(), row: decode::<T>(fields)?, revision: Revision(0) }))
+                Ok(Some(Stored::uncommitted(key.clone(), decode::<T>(fields)?)))
             }
             Pending::Put { .. } | Pending::Deleted => Ok(None),
         }

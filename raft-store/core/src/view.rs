@@ -190,6 +190,18 @@ impl<'a> View<'a> {
         Ok(out)
     }
 
+    /// The number of index entries under a prefix, counted up to `limit`. Includes expired records that are not swept yet.
+    /// Unguarded.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn count_index<I: Index>(&self, prefix: &impl Key, limit: usize) -> Result<usize, Abort> {
+        const { assert!(index_is_declared::<I>(), "not an index of its table") }
+        fill::readable::<I::Of>(self, I::ID, I::NAME)?;
+        let from = layout::index_key(I::ID, &prefix.to_bytes());
+        Ok(self.kv.range(Keyspace::State, &from, &prefix_end(&from), limit)?.len())
+    }
+
     /// The keys of the records of `T` that were written after `since`, up to this view, each once. `None`: unknown at
     /// this replica. The caller must then read the table from this view, and can later ask from this view's revision on
     /// (see [`crate::changed`]).

@@ -275,7 +275,7 @@ pub struct Resume {
 /// Goes on sending, at once.
 pub fn switch_on(tx: &mut Tx<'_>, realm: &RealmId, id: &str, how: Resume, caller: &Caller) -> Done<()> {
     let allowed = find::may(tx, realm, caller, Right::Administer)?;
-    let (Stored { key, row, revision }, last) = (bookmark(tx, realm, id)?, head(tx, realm)?);
+    let (Stored { key, row, revision, .. }, last) = (bookmark(tx, realm, id)?, head(tx, realm)?);
     let position = how.after.unwrap_or(row.position);
     if position > last {
         return Refused::field("after", format!("the last event is at position {last}")).stop();

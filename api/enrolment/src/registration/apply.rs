@@ -1,6 +1,6 @@
 //! Applying for an account.
 
-use raft_store_core::{Read as _, Revision, Stored, Tx, TxDecision};
+use raft_store_core::{Read as _, Stored, Tx, TxDecision};
 use serde_json::json;
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::{Admission, Realms};
@@ -49,7 +49,7 @@ pub fn apply(
             return refuse(unsent(error));
         }
         let key = (realm.key.clone(), id);
-        return Ok(TxDecision::Commit(Ok(Stored { key, row, revision: Revision(0) })));
+        return Ok(TxDecision::Commit(Ok(Stored::uncommitted(key, row))));
     }
     let row = match ask_to_confirm(tx, realm, id, row, fresh)? {
         Ok(row) => row,

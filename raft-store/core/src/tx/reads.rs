@@ -71,8 +71,7 @@ impl Read for Tx<'_> {
         fill::set_readable::<S>(self)?;
         let physical = layout::epoch_key(S::ID, &of.to_bytes());
         if self.touched.contains(&physical) {
-            // The least revision that the commit can have.
-            return Ok(Some(Revision(self.view.revision().0 + 1)));
+            return Ok(Some(Revision::UNCOMMITTED));
         }
         let revision = self.view.epoch::<S>(of)?;
         self.guard(physical, revision);
@@ -82,8 +81,7 @@ impl Read for Tx<'_> {
     fn marker<M: Marker>(&self, key: &M::Key) -> Result<Option<Revision>, Abort> {
         let physical = layout::marker_key(M::ID, &key.to_bytes());
         if self.touched.contains(&physical) {
-            // The least revision that the commit can have, so that nothing issued before it is accepted.
-            return Ok(Some(Revision(self.view.revision().0 + 1)));
+            return Ok(Some(Revision::UNCOMMITTED));
         }
         let revision = self.view.marker::<M>(key)?;
         self.guard(physical, revision);

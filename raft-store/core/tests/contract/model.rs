@@ -25,7 +25,7 @@ impl Model {
         let seen = run(self, script).unwrap();
         let accounts = self.accounts.values_mut().map(|(_, revision)| revision);
         let uses = self.uses.values_mut().map(|(_, revision)| revision);
-        for revision in accounts.chain(uses).filter(|revision| **revision == 0) {
+        for revision in accounts.chain(uses).filter(|revision| **revision == u64::MAX) {
             *revision = index;
         }
         for marker in self.markers.values_mut().filter(|marker| **marker == u64::MAX) {
@@ -49,7 +49,7 @@ impl Model {
 
     /// Records of others live or not at the stamp, own ones by the clock that made them.
     fn live(&self) -> impl Iterator<Item = Row> + '_ {
-        let at = |revision| if revision == 0 { self.now } else { self.stamp };
+        let at = |revision| if revision == u64::MAX { self.now } else { self.stamp };
         let live = self
             .accounts
             .iter()
@@ -109,7 +109,7 @@ impl Subject for Model {
             (!row.email.is_empty() && held.email == row.email) || held.aliases.iter().any(|it| row.aliases.contains(it))
         };
         self.accounts.retain(|_, (held, _)| !clash(held));
-        self.accounts.insert(number, (row, 0));
+        self.accounts.insert(number, (row, u64::MAX));
         Ok(Ok(()))
     }
     fn delete(&mut self, number: u8) -> Result<bool, Abort> {
@@ -118,7 +118,7 @@ impl Subject for Model {
         Ok(live)
     }
     fn use_now(&mut self, number: u8, at: u64) -> Result<(), Abort> {
-        self.uses.insert(number, (at, 0));
+        self.uses.insert(number, (at, u64::MAX));
         Ok(())
     }
     fn touch(&mut self, number: u8) {

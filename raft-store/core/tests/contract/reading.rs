@@ -2,7 +2,7 @@
 
 use raft_store_core::apply::Overlay;
 use raft_store_core::memory::{MemoryKv, PlainSealer};
-use raft_store_core::{Abort, Batch, Keyspace, Kv, Read, ReadKv, Revision, Sealer, kv::Write};
+use raft_store_core::{Abort, Batch, Keyspace, Kv, Read, ReadKv, Revision, Sealer, Tx, kv::Write};
 
 use crate::replica::Replica;
 use crate::tables::{
@@ -50,7 +50,7 @@ fn a_transaction_reads_its_own_writes_in_the_order_they_will_have() {
         assert!(tx.delete::<Accounts>(&key(2))?);
         assert!(tx.get::<Accounts>(&key(2))?.is_none());
         assert!(tx.find::<ByEmail>(&(REALM.to_owned(), "d".to_owned()))?.is_none());
-        assert_eq!(tx.get::<Accounts>(&key(4))?.map(|it| it.revision), Some(Revision(0)));
+        assert_eq!(tx.get::<Accounts>(&key(4))?.map(|it| it.revision), Some(Revision::UNCOMMITTED));
         let in_group: Vec<u8> = tx.all::<InGroup>(&(REALM.to_owned(), 0))?.iter().map(|it| it.key.1).collect();
         assert_eq!(in_group, [1, 4, 5, 6]);
         assert!((4..=5).contains(&tx.count_bound::<InGroup>(&(REALM.to_owned(), 0))?));
@@ -58,6 +58,32 @@ fn a_transaction_reads_its_own_writes_in_the_order_they_will_have() {
     });
     assert_eq!(inside, ["a", "D", "e", "f"]);
     assert_eq!(replica.look(0, |view| emails(view)), inside);
+}
+
+/// Orders every pair of: an old and a new row, an old and a new marker, and the epoch of the rows' set.
+fn revision_order(read: &impl Read) -> Result<Vec<std::cmp::Ordering>, Abort> {
+    let mut revisions = vec![read.epoch::<InRealm>(&(REALM.to_owned(),))?];
+    for number in [1, 2] {
+        revisions.push(read.get::<Accounts>(&key(number))?.map(|stored| stored.revision));
+        revisions.push(read.marker::<NotBefore>(&number)?);
+    }
+    assert!(revisions.iter().all(Option::is_some));
+    Ok(revisions.iter().flat_map(|left| revisions.iter().map(|right| left.cmp(right))).collect())
+}
+
+#[test]
+fn revisions_compare_the_same_inside_a_transaction_as_after_its_commit() {
+    let mut replica = Replica::new();
+    let write = |tx: &mut Tx<'_>, number: u8| {
+        tx.touch::<NotBefore>(&number);
+        tx.insert::<Accounts>(key(number), account("")).map(Result::unwrap)
+    };
+    replica.commit(1, 1_000, |tx| write(tx, 1));
+    let (inside, _) = replica.commit(2, 1_000, |tx| {
+        write(tx, 2)?;
+        revision_order(tx)
+    });
+    assert_eq!(replica.look(0, |view| revision_order(view)), inside);
 }
 
 #[test]
@@ -72,7 +98,7 @@ fn a_marker_touched_here_is_newer_than_anything_issued() {
         tx.touch::<NotBefore>(&1);
         tx.marker::<NotBefore>(&1)
     });
-    assert_eq!(marker, Some(Revision(2)));
+    assert_eq!(marker, Some(Revision::UNCOMMITTED));
     assert_eq!(replica.look(0, |view| view.marker::<NotBefore>(&1)), Some(applied.index));
 }
 

@@ -59,7 +59,7 @@ pub(crate) enum Seen {
     Nothing,
 }
 
-/// Key, fields, revision (zero: own write).
+/// Key, fields, revision (`u64::MAX`: own write).
 pub(crate) type Row = (AccountKey, Account, u64);
 
 /// What a script needs of the thing it runs on.
@@ -188,7 +188,7 @@ impl Subject for Tx<'_> {
     }
     fn marker(&self, number: u8) -> Result<Option<u64>, Abort> {
         let revision = Read::marker::<NotBefore>(self, &number)?;
-        Ok(revision.map(|at| if at > self.revision() { u64::MAX } else { at.0 }))
+        Ok(revision.map(|at| at.0))
     }
     fn last_use(&self, number: u8) -> Result<Option<(u64, u64)>, Abort> {
         Ok(Read::get::<LastUses>(self, &number)?.map(|stored| (stored.row.at, stored.revision.0)))

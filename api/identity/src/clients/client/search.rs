@@ -114,8 +114,6 @@ impl ClientSearch {
 
 #[cfg(test)]
 mod tests {
-    use raft_store_core::Revision;
-
     use super::*;
     use crate::ids::RealmId;
 
@@ -129,7 +127,7 @@ mod tests {
             created_ms,
             ..Client::default()
         };
-        Stored { key, row, revision: Revision(1) }
+        Stored::uncommitted(key, row)
     }
 
     #[test]

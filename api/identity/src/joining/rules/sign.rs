@@ -1,6 +1,6 @@
 //! Signing rules of use, for oneself or for somebody else.
 
-use raft_store_core::{Abort, Read as _, Revision, Stored, Tx, TxDecision};
+use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision};
 use serde_json::{Value, json};
 
 use super::{ASKED_AGAIN, get};
@@ -140,5 +140,5 @@ fn write(tx: &mut Tx<'_>, person: Stored<Users>, signed_ms: u64) -> Result<Store
     let row = User { aup_signed_ms: signed_ms, modified_ms: tx.now().0, ..person.row };
     // No name and no identity changes, so that none can be taken.
     tx.put::<Users>(person.key.clone(), row.clone())?.map_err(|_| Abort::corrupt("user index"))?;
-    Ok(Stored { key: person.key, row, revision: Revision(0) })
+    Ok(Stored::uncommitted(person.key, row))
 }

@@ -1,6 +1,6 @@
 //! Making a group.
 
-use raft_store_core::{Level, Read, Revision, Stored, Tx, TxDecision};
+use raft_store_core::{Level, Read, Stored, Tx, TxDecision};
 use serde_json::json;
 
 use super::lookup::{chain, joined};
@@ -153,7 +153,7 @@ pub fn create(
     }
     let changes = json!({ "name": row.name, "parent": new.parent.map(|parent| parent.to_string()) });
     allowed.record(tx, "group.create", &new.id.to_string(), changes)?;
-    Ok(TxDecision::Commit(Ok(Stored { key: at, row, revision: Revision(0) })))
+    Ok(TxDecision::Commit(Ok(Stored::uncommitted(at, row))))
 }
 
 fn checked(new: &NewGroup, level: Level) -> Result<GroupName, InvalidGroup> {

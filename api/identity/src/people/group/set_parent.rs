@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Abort, Read, Revision, Stored, Tx, TxDecision};
+use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::json;
 
 use super::lookup::{chain, get, joined};
@@ -123,7 +123,7 @@ pub fn set_parent(
         "before": stored.row.parent().map(|parent| parent.to_string()),
     });
     allowed.record(tx, "group.move", &id.to_string(), changes)?;
-    let moved = Stored { key: stored.key, row, revision: Revision(0) };
+    let moved = Stored::uncommitted(stored.key, row);
     above.insert(0, moved.clone());
     match joinings(tx, realm, &above, &below, members)? {
         Ok(joinings) => {

@@ -192,7 +192,7 @@ fn changes_carry_a_revision_and_are_on_record() {
     };
     let at = |revision| world.decided(|tx| update(tx, &vo(), gid(1), &patch, Some(revision), &root()));
     let changed = at(stored.revision).unwrap();
-    assert_eq!(changed.revision, Revision(0), "the commit's");
+    assert_eq!(changed.revision, Revision::UNCOMMITTED);
     assert!(changed.row.is_optional());
     assert_eq!(at(stored.revision), Err(UpdateGroupError::Changed));
     let before = world.revision();

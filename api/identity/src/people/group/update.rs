@@ -108,7 +108,7 @@ pub fn update(
         return refuse(UpdateGroupError::NameTaken);
     }
     allowed.record(tx, "group.update", &id.to_string(), changes)?;
-    Ok(TxDecision::Commit(Ok(Stored { key: stored.key, row, revision: Revision(0) })))
+    Ok(TxDecision::Commit(Ok(Stored::uncommitted(stored.key, row))))
 }
 
 impl GroupPatch {

@@ -1,6 +1,6 @@
 //! Making a person's record.
 
-use raft_store_core::{Abort, Read, Revision, Stored, Tx, TxDecision};
+use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::json;
 
 use super::fields::InvalidUser;
@@ -135,7 +135,7 @@ pub fn create(
     // An identity manager ends the memberships that it has given, and these are the realm's.
     let by = if new.provenance == Provenance::Upstream { Provenance::Provisioning } else { new.provenance };
     group::join_default(tx, &realm.key, new.id, &groups, by, &allowed)?;
-    Ok(TxDecision::Commit(Ok(Stored { key: at, row, revision: Revision(0) })))
+    Ok(TxDecision::Commit(Ok(Stored::uncommitted(at, row))))
 }
 
 /// Whether a client of the realm has this id.

@@ -1,6 +1,6 @@
 //! What only a person's identity manager may change, and finding its people.
 
-use raft_store_core::{Abort, Revision, Stored, Taken, Tx, View};
+use raft_store_core::{Abort, Stored, Taken, Tx, View};
 
 use super::origin::{MEMBER, Managed};
 use super::parts::Provenance;
@@ -65,7 +65,7 @@ pub fn set_managed(
         return Ok(Ok(person.clone()));
     }
     let (key, row) = (person.key.clone(), User { managed, ..person.row.clone() });
-    Ok(tx.put::<Users>(key.clone(), row.clone())?.map(|()| Stored { key, row, revision: Revision(0) }))
+    Ok(tx.put::<Users>(key.clone(), row.clone())?.map(|()| Stored::uncommitted(key, row)))
 }
 
 /// Removes the password of somebody who comes to an identity manager. What they have got with it goes on.

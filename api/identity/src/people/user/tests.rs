@@ -291,7 +291,7 @@ fn a_revision_that_is_old_is_told() {
         let patch = UserPatch { title: Some(format!("{revision:?}")), ..UserPatch::default() };
         world.decided(|tx| update(tx, &realm, uid(1), &patch, Some(revision), Provenance::Administrator, &root()))
     };
-    assert_eq!(with(stored.revision).unwrap().revision, Revision(0), "the commit's");
+    assert_eq!(with(stored.revision).unwrap().revision, Revision::UNCOMMITTED);
     assert_eq!(with(stored.revision), Err(UpdateUserError::Changed));
     assert_ne!(found(&world, 1).unwrap().revision, stored.revision);
     assert_eq!(change(&world, 9, &renamed("x")), Err(UpdateUserError::NotFound));

@@ -138,7 +138,7 @@ pub fn update(
 pub(super) fn write(tx: &mut Tx<'_>, key: (RealmId, UserId), mut row: User) -> Result<Option<Stored<Users>>, Abort> {
     row.modified_ms = tx.now().0;
     Ok(match tx.put::<Users>(key.clone(), row.clone())? {
-        Ok(()) => Some(Stored { key, row, revision: Revision(0) }),
+        Ok(()) => Some(Stored::uncommitted(key, row)),
         Err(_) => None,
     })
 }

@@ -1,6 +1,6 @@
 //! Making a VO.
 
-use raft_store_core::{Index, Read, Revision, Stored, Tx, TxDecision};
+use raft_store_core::{Index, Read, Stored, Tx, TxDecision};
 use serde_json::{Value, json};
 
 use super::record::{Vo, VoByPort, Vos};
@@ -76,7 +76,7 @@ pub fn create(
         return refuse(if port { CreateVoError::PortTaken } else { CreateVoError::Exists });
     }
     allowed.record(tx, "vo.create", name.as_str(), described(&settings))?;
-    Ok(TxDecision::Commit(Ok(Stored { key, row, revision: Revision(0) })))
+    Ok(TxDecision::Commit(Ok(Stored::uncommitted(key, row))))
 }
 
 /// Settings as the audit event shows them.

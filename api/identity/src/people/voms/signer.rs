@@ -66,7 +66,9 @@ impl SignerCache {
             return Ok(Some(Arc::clone(kept)));
         }
         let signer = Arc::new(ready(read, &stored)?);
-        self.0.write().insert(vo.key.clone(), (stored.revision, Arc::clone(&signer)));
+        if stored.revision.is_committed() {
+            self.0.write().insert(vo.key.clone(), (stored.revision, Arc::clone(&signer)));
+        }
         Ok(Some(signer))
     }
 }

@@ -53,7 +53,7 @@ pub fn update(
     }
     let changes = json!({ "from": described(&old), "to": described(&new) });
     allowed.record(tx, "vo.update", name.as_str(), changes)?;
-    Ok(TxDecision::Commit(Ok(Stored { key: vo.key, row, revision: Revision(0) })))
+    Ok(TxDecision::Commit(Ok(Stored::uncommitted(vo.key, row))))
 }
 
 /// Removes a VO with its keys. The groups stay.

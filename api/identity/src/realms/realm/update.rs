@@ -158,7 +158,7 @@ pub fn update(
         if tx.put::<Realms>(realm.clone(), row.clone())?.is_err() {
             return refuse(UpdateRealmError::HostTaken);
         }
-        Stored { key: realm.clone(), row, revision: Revision(0) }
+        Stored::uncommitted(realm.clone(), row)
     };
     if logo {
         changed.push("logo");

@@ -38,7 +38,7 @@ fn what_is_named_changes_and_the_rest_stays() {
         })
     };
     let changed = patched(&world, &patch).unwrap();
-    assert_eq!(changed.revision, Revision(0), "the commit's");
+    assert_eq!(changed.revision, Revision::UNCOMMITTED);
     let after = world.realm();
     assert_eq!(after.row, changed.row);
     let expected =

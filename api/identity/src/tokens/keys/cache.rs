@@ -120,13 +120,12 @@ fn kept<V>(
 ) -> Result<Arc<V>, Abort> {
     if let Some((revision, value)) = cache.read().get(&stored.key)
         && *revision == stored.revision
-        && stored.revision != Revision(0)
     {
         return Ok(Arc::clone(value));
     }
     let value = Arc::new(parse()?);
     // A record of a transaction under way has no revision yet and may never get one.
-    if stored.revision != Revision(0) {
+    if stored.revision.is_committed() {
         let mut cache = cache.write();
         if cache.len() >= MAX_KEPT {
             cache.clear();

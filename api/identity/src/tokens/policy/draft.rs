@@ -1,6 +1,6 @@
 //! A realm's scope policies as they would be after a change.
 
-use raft_store_core::{Abort, Read, Revision, Stored};
+use raft_store_core::{Abort, Read, Stored};
 
 use super::create::check;
 use super::evaluate::{Facts, level_of};
@@ -51,7 +51,7 @@ impl Draft {
                 Err(refused) => return Ok(Err(refused.into())),
             }
             changed.push(row.clone());
-            after.push(Stored { key: (realm.clone(), old.unwrap_or(PolicyId(u64::MAX))), row, revision: Revision(0) });
+            after.push(Stored::uncommitted((realm.clone(), old.unwrap_or(PolicyId(u64::MAX))), row));
         }
         Ok(Ok(Self { before, after, changed }))
     }

@@ -3,7 +3,7 @@
 //! The claims come from the functions that make tokens. Nothing is issued: nobody signs these claims, and what ties a token to its
 //! answer is left out, so that they open nothing.
 
-use raft_store_core::{Abort, Read, Revision, Stored};
+use raft_store_core::{Abort, Read, Stored};
 use serde_json::{Map, Value};
 
 use super::claims::AccessClaims;
@@ -110,7 +110,7 @@ fn nobodys(realm: &RealmId, scopes: Option<&ScopeList>) -> Result<Stored<Clients
         active: true,
         ..Client::default()
     };
-    Ok(Stored { key: (realm.clone(), id), row, revision: Revision(0) })
+    Ok(Stored::uncommitted((realm.clone(), id), row))
 }
 
 /// The members of an object that one of our own functions wrote.
