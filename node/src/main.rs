@@ -131,7 +131,13 @@ fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
     });
     // Nothing depends on the tasks that still run; waiting for them would only delay the exit.
     runtime.shutdown_background();
-    if program.restarts() && outcome.is_ok() {
+    // A slow disk must not turn a restart into an exit. What was acknowledged is flushed, as it is after a kill.
+    let store_is_late =
+        outcome.as_ref().is_err_and(|error| matches!(error.downcast_ref(), Some(runtime::RunError::StoreHangs)));
+    if program.restarts() && (outcome.is_ok() || store_is_late) {
+        if store_is_late {
+            tracing::warn!("the store did not stop in time; the node restarts anyway");
+        }
         drop(rest);
         return Err(anyhow::Error::new(program.replace_process()).context("the restart failed"));
     }

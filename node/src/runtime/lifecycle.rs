@@ -158,12 +158,11 @@ impl Lifecycle {
         Arc::clone(&self.0.foreign_callers)
     }
 
-    /// Opens what the data folder holds.
+    /// Opens what the data folder holds. A member is in [`Phase::Starting`] from the start of its process.
     ///
     /// # Errors
     /// When it can't be opened.
     pub async fn start(&self) -> Result<(), RunError> {
-        self.0.status.phases.enter(Phase::Starting)?;
         let member = self.0.opener.start(self.0.options.clone()).await?;
         self.0.opened(member);
         Ok(())

@@ -101,6 +101,10 @@ pub async fn run(config: Config, opener: Arc<dyn Opener>, controls: Controls) ->
     let presence = opener.presence(&options)?;
     let metrics = Arc::new(Metrics::new()?);
     let status = Arc::new(Status::default());
+    // Before the operations listener opens: a member must never answer that it belongs to no cluster.
+    if presence == Presence::Member {
+        status.phases.enter(Phase::Starting)?;
+    }
     let http = woad_http::Metrics::register(metrics.registry())?;
     let limits = &config.limits;
     let throttle = ThrottleLimits { burst: limits.failures, per_minute: limits.failures_per_minute };

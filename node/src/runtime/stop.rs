@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use raft_store_core::store::Request;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout};
 
 use super::{RunError, Serving};
 use crate::phase::Phase;
@@ -13,26 +13,30 @@ use crate::store::Member;
 
 /// How long handing over leadership may take. It takes some milliseconds or does not work.
 const TRANSFER: Duration = Duration::from_millis(500);
-/// How long the store may take to stop: a last flush.
+/// How long the store may take to stop, at least: a few last flushes.
 const SHUTDOWN: Duration = Duration::from_millis(1200);
+/// How long all steps may take together. The store also gets the time that the steps before it did not use.
+const ALL_STEPS: Duration = Duration::from_millis(2700);
 
 /// Unready, then nothing new, then what is under way, then leadership, then the store.
 pub(super) async fn stop(status: &Status, serving: Option<Serving>) -> Result<(), RunError> {
+    let began = Instant::now();
     status.phases.enter(Phase::Draining)?;
     if let Some(serving) = serving {
         serving.drain().await;
     }
     let outcome = match status.member() {
-        Some(member) => close(&member).await,
+        Some(member) => close(&member, began).await,
         None => Ok(()),
     };
     status.phases.enter(Phase::Stopped)?;
     outcome
 }
 
-async fn close(member: &Arc<dyn Member>) -> Result<(), RunError> {
+async fn close(member: &Arc<dyn Member>, began: Instant) -> Result<(), RunError> {
     hand_over(member).await;
-    timeout(SHUTDOWN, member.shutdown()).await.map_err(|_| RunError::StoreHangs)
+    let left = ALL_STEPS.saturating_sub(began.elapsed()).max(SHUTDOWN);
+    timeout(left, member.shutdown()).await.map_err(|_| RunError::StoreHangs)
 }
 
 /// Without it the others would wait for an election.

@@ -1,5 +1,6 @@
 //! A disk that fails, hangs or is full. (F20, F22 to F26.)
 
+use std::fs;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
@@ -22,13 +23,23 @@ struct Injected(Child);
 
 impl Injected {
     /// Every flush of the node from now on does this instead, as strace says it.
-    fn into(node: &Node, what: &str) -> Result<Self> {
+    async fn into(node: &Node, what: &str) -> Result<Self> {
+        let process = node.process()?;
         let mut command = Command::new("strace");
         command.args(["-f", "-qq", "-o", "/dev/null", "-e", "trace=fdatasync,fsync", "-e"]);
-        command.arg(format!("inject=fdatasync,fsync:{what}")).arg("-p").arg(node.process()?.to_string());
+        command.arg(format!("inject=fdatasync,fsync:{what}")).arg("-p").arg(process.to_string());
         let child = command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn()?;
-        Ok(Self(child))
+        let injected = Self(child);
+        eventually("strace has attached", LIMIT, async || is_traced(process).then_some(())).await?;
+        Ok(injected)
     }
+}
+
+/// Whether every thread that is still alive has a tracer. The first injected error may already have ended the process.
+fn is_traced(process: u32) -> bool {
+    let threads = fs::read_dir(format!("/proc/{process}/task")).into_iter().flatten().flatten();
+    let mut statuses = threads.filter_map(|thread| fs::read_to_string(thread.path().join("status")).ok());
+    statuses.all(|status| !status.contains("TracerPid:\t0\n") || status.contains("State:\tZ"))
 }
 
 impl Drop for Injected {
@@ -52,6 +63,12 @@ async fn write(node: &Node, realm: &Realm, name: &str) -> Result<u16> {
     Ok(node.admin.post(&path, &Realm::client_body(name)).await?.status)
 }
 
+/// Repeats a write until it is done. After an attempt with an unknown outcome, the next one may find the name taken.
+async fn write_until_done(what: &str, node: &Node, realm: &Realm, name: &str) -> Result<()> {
+    let look = async || matches!(write(node, realm, name).await, Ok(201 | 409)).then_some(());
+    eventually(what, LIMIT, look).await.map(drop)
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_whose_flush_fails_ends_and_what_it_acknowledged_is_there() -> Result<()> {
     if !can_trace()? {
@@ -60,10 +77,9 @@ async fn a_node_whose_flush_fails_ends_and_what_it_acknowledged_is_there() -> Re
     let mut world = World::new().await?;
     let leader = world.cluster.leader(&[0, 1, 2]).await?;
     ensure!(write(world.node(leader), &world.realm, "before").await? == 201, "a write");
-    let injected = Injected::into(world.node(leader), "error=EIO")?;
+    let injected = Injected::into(world.node(leader), "error=EIO").await?;
     let other = (leader + 1) % 3;
-    let look = async || (write(world.node(other), &world.realm, "after").await.ok()? == 201).then_some(());
-    eventually("the others go on", LIMIT, look).await?;
+    write_until_done("the others go on", world.node(other), &world.realm, "after").await?;
     let status = world.cluster.nodes[leader].exited().await?;
     drop(injected);
     ensure!(status.code() == Some(DISK), "it ended with {status}");
@@ -83,7 +99,7 @@ async fn a_leader_whose_flush_hangs_for_ever_hands_over_and_ends() -> Result<()>
     let mut world = World::new().await?;
     let leader = world.cluster.leader(&[0, 1, 2]).await?;
     let others: Vec<usize> = world.others(leader).map(|node| node.place).collect();
-    let injected = Injected::into(world.node(leader), "delay_enter=600000000")?;
+    let injected = Injected::into(world.node(leader), "delay_enter=600000000").await?;
     let look = async || {
         let _ = write(world.node(others[0]), &world.realm, "pushed").await;
         let named = world.node(others[0]).figure("leader").await.ok()?;
@@ -106,6 +122,29 @@ async fn a_leader_whose_flush_hangs_for_ever_hands_over_and_ends() -> Result<()>
     ensure!(status.code() == Some(DISK) || aborted, "it ended with {status}");
     world.cluster.nodes[leader].start(None)?;
     world.cluster.nodes[leader].ready().await?;
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_whose_flush_hangs_while_it_restarts_comes_back() -> Result<()> {
+    if !can_trace()? {
+        return Ok(());
+    }
+    let mut world = World::new().await?;
+    let leader = world.cluster.leader(&[0, 1, 2]).await?;
+    let follower = (leader + 1) % 3;
+    let (node, id) = (world.node(follower), world.node(follower).figure("node").await?);
+    let injected = Injected::into(node, "delay_enter=600000000").await?;
+    write_until_done("the others write", world.node(leader), &world.realm, "meanwhile").await?;
+    let unready = async || node.admin.get("/readyz").await.ok().filter(|answer| answer.status == 503);
+    eventually("its flush hangs", LIMIT, unready).await?;
+    // The answer may be lost in the stop.
+    drop(node.admin.order(&format!("/v1/cluster/members/{id}/restart")).await);
+    let late = async || node.log().contains("the store did not stop in time").then_some(());
+    eventually("the stop gives up on the store", LIMIT, late).await?;
+    drop(injected);
+    world.cluster.nodes[follower].ready().await?;
+    world.node(follower).admin.get(&world.realm.client_path("meanwhile")).await?.expect(200)?;
     world.cluster.finish().await
 }
 
@@ -158,7 +197,6 @@ async fn full_disks_refuse_growth_and_nothing_else_and_room_heals() -> Result<()
     eventually("the only node with room leads", LIMIT, look).await?;
 
     disks.iter().for_each(SmallDisk::free);
-    let look = async || (write(cluster.node(leader).ok()?, &realm, "healed").await.ok()? == 201).then_some(());
-    eventually("with room all goes on", LIMIT, look).await?;
+    write_until_done("with room all goes on", cluster.node(leader)?, &realm, "healed").await?;
     cluster.finish().await
 }
