@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::path::Path;
-use std::time::Duration;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, Result, ensure};
 use regex::Regex;
@@ -167,6 +167,17 @@ async fn alerts_are_silent_while_all_is_well_and_fire_for_lost_backups_and_nodes
     cluster.finish().await
 }
 
+/// Waits until the rules have been evaluated with samples of all three nodes taken after this call, each with a backup.
+/// Prometheus scrapes nothing in its first five seconds, and until then no alert can be about a node.
+async fn all_are_evaluated(prometheus: &Prometheus) -> Result<()> {
+    let now = SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs_f64();
+    let metric = "woad_backup_verified_timestamp_seconds";
+    let fresh = format!("timestamp({metric}) > {now} and {metric} > 0");
+    let scraped = async || prometheus.query(&fresh).await.ok().filter(|series| series.len() == 3);
+    eventually("all nodes are scraped, and know of a backup", PATIENCE, scraped).await?;
+    prometheus.evaluates().await
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_upgrade_node_by_node_raises_no_alert() -> Result<()> {
     let folder = TempDir::with_prefix("woad-upgrade-")?;
@@ -176,14 +187,17 @@ async fn an_upgrade_node_by_node_raises_no_alert() -> Result<()> {
         return cluster.finish().await;
     };
     save_in(&cluster, &folder.path().join("backups")).await?;
+    all_are_evaluated(&prometheus).await?;
     prometheus.is_silent().await?;
 
     let mut upgrade = Command::new(program("woadctl")?);
     upgrade.env_remove("WOAD_OPERATIONS_SOCKET").arg("--socket").arg(cluster.node(1)?.data().join("woad.sock"));
-    let done = upgrade.args(["upgrade", "run", "--all", "--yes"]).output().await?;
+    // With the default of five minutes, the test would be terminated before the command says why it waits.
+    let done = upgrade.args(["upgrade", "run", "--all", "--yes", "--patience", "60s"]).output().await?;
     let said = String::from_utf8_lossy(&done.stderr);
     ensure!(done.status.success() && said.matches("is back").count() == 3, "{}: {said}", done.status);
 
+    all_are_evaluated(&prometheus).await?;
     prometheus.is_silent().await?;
     let fired = prometheus.query("count_over_time(ALERTS{alertstate='firing'}[1h])").await?;
     ensure!(fired.is_empty(), "an alert fired meanwhile: {fired:?}");

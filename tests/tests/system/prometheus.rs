@@ -99,6 +99,17 @@ impl Prometheus {
         Ok(found.map(|rule| text(rule, "name")).collect())
     }
 
+    /// Waits for an evaluation of all rules that begins after this call: the first one to end may have begun before.
+    pub(crate) async fn evaluates(&self) -> Result<()> {
+        let mut seen = BTreeSet::new();
+        let twice = eventually("the rules are evaluated", PATIENCE, async || {
+            let data = self.get("rules", &[]).await.ok()?;
+            seen.insert(data.pointer("/groups/0/lastEvaluation")?.as_str()?.to_owned());
+            (seen.len() > 2).then_some(())
+        });
+        twice.await.map(drop)
+    }
+
     /// Waits until no alert's condition holds.
     pub(crate) async fn is_silent(&self) -> Result<()> {
         let mut raised = BTreeSet::new();
