@@ -1,12 +1,11 @@
-//! Ports for nodes and for applications.
+//! Ports for nodes and for applications. The cluster tests of `raft-store` include this file: it needs only `std`.
 
+use std::io;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::os::linux::net::SocketAddrExt as _;
 use std::os::unix::net::{self, UnixDatagram};
 use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Mutex, PoisonError};
-
-use anyhow::{Context as _, Result};
 
 /// Below the range from which the kernel takes ports of outgoing connections: a node that is down keeps its port, and
 /// nobody who tries to reach it is connected to himself.
@@ -33,7 +32,7 @@ fn reserve(port: u16) -> Option<()> {
 ///
 /// # Errors
 /// When the machine has none left.
-pub fn free() -> Result<SocketAddr> {
+pub fn free() -> io::Result<SocketAddr> {
     let start = std::process::id().wrapping_mul(STRIDE);
     (0..TRIES)
         .find_map(|_| {
@@ -44,5 +43,5 @@ pub fn free() -> Result<SocketAddr> {
             reserve(port)?;
             TcpListener::bind(address).ok().map(|_| address)
         })
-        .context("no free port on loopback")
+        .ok_or_else(|| io::Error::other("no free port on loopback"))
 }

@@ -86,7 +86,7 @@ fn control(member: &Member) -> std::sync::Arc<dyn ClusterControl> {
 async fn verify(members: &[Member]) -> Revision {
     until("a leader is known", || members.iter().all(|member| control(member).status().leader.is_some())).await;
     // If an earlier round is still pending, this joins it. Either way the result is the newest round.
-    control(&members[leader_of(members)]).verify(&Request::new("test")).await.unwrap()
+    control(&members[leader_of(members).await]).verify(&Request::new("test")).await.unwrap()
 }
 
 fn agreement(member: &Member, at: Revision) -> Option<Agreement> {
@@ -105,7 +105,7 @@ async fn lead(members: &[Member], wanted: usize) {
     let to = control(&members[wanted]).status().node;
     until("a leader is known", || members.iter().all(|member| control(member).status().leader.is_some())).await;
     for _ in 0..20 {
-        if control(&members[leader_of(members)]).transfer(&Request::new("test"), Some(to)).await.is_ok() {
+        if control(&members[leader_of(members).await]).transfer(&Request::new("test"), Some(to)).await.is_ok() {
             break;
         }
         tokio::time::sleep(std::time::Duration::from_millis(200)).await;
@@ -140,14 +140,14 @@ async fn equal_replicas_agree_while_writes_go_on() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_replica_that_was_altered_is_found_and_stays_out_after_a_restart() {
     let mut members = filled().await;
-    let odd = (leader_of(&members) + 1) % 3;
+    let odd = (leader_of(&members).await + 1) % 3;
     members[odd].stop().await;
     alter(&members[odd], 2, 1);
     members[odd].start().await;
     let at = verify(&members).await;
     everybody_sees(&members, at, Agreement::Minority).await;
     let node = control(&members[odd]).status().node;
-    let round = control(&members[leader_of(&members)]).agreement().round.unwrap();
+    let round = control(&members[leader_of(&members).await]).agreement().round.unwrap();
     for asked in &round.asked {
         let expected = if asked.node == node { Standing::Differs } else { Standing::Agrees };
         assert_eq!(standing(asked, &round.asked), expected, "{:?}", asked.node);
@@ -162,9 +162,10 @@ async fn a_replica_that_was_altered_is_found_and_stays_out_after_a_restart() {
     members[odd].start().await;
     assert!(has_left(&members[odd]), "a restart changes nothing");
     // Its log is intact, so it still votes: with one other member it forms a quorum.
-    let other = (0..3).find(|at| *at != odd && *at != leader_of(&members)).unwrap();
+    let leader = leader_of(&members).await;
+    let other = (0..3).find(|at| *at != odd && *at != leader).unwrap();
     members[other].stop().await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     assert!(insert(&members[leader].store(), 9, thing(9)).await.unwrap());
     stop(members).await;
 }
@@ -172,7 +173,7 @@ async fn a_replica_that_was_altered_is_found_and_stays_out_after_a_restart() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_leader_that_was_altered_hands_over_before_it_leaves() {
     let mut members = filled().await;
-    let odd = (leader_of(&members) + 1) % 3;
+    let odd = (leader_of(&members).await + 1) % 3;
     members[odd].stop().await;
     alter(&members[odd], 1, 1);
     members[odd].start().await;
@@ -182,7 +183,7 @@ async fn a_leader_that_was_altered_hands_over_before_it_leaves() {
     until("it leaves", || has_left(&members[odd])).await;
     assert_ne!(control(&members[odd]).status().state, "leader", "somebody else leads by then");
     until("another leads", || members.iter().any(|member| control(member).status().state == "leader")).await;
-    assert_ne!(leader_of(&members), odd);
+    assert_ne!(leader_of(&members).await, odd);
     assert!(insert(&members[(odd + 1) % 3].store(), 9, thing(9)).await.unwrap());
     stop(members).await;
 }
@@ -190,7 +191,7 @@ async fn a_leader_that_was_altered_hands_over_before_it_leaves() {
 #[tokio::test(flavor = "multi_thread")]
 async fn when_all_differ_all_alarm_and_none_leaves() {
     let mut members = filled().await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     for (by, odd) in [(1, (leader + 1) % 3), (2, (leader + 2) % 3)] {
         members[odd].stop().await;
         alter(&members[odd], 3, by);
@@ -214,9 +215,9 @@ async fn a_node_to_which_the_question_came_in_a_snapshot_is_compared_all_the_sam
         options.compaction.keep_bytes = 1024;
     })
     .await;
-    let away = (leader_of(&members) + 1) % 3;
+    let away = (leader_of(&members).await + 1) % 3;
     members[away].stop().await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     let at = control(&members[leader]).verify(&Request::new("test")).await.unwrap();
     let mut id = 1;
     while control(&members[leader]).status().purged <= at.0 {
@@ -252,7 +253,7 @@ async fn a_damaged_block_is_found_by_reading_it_and_its_node_leaves() {
         });
         stored.await.unwrap();
     }
-    let bad = (leader_of(&members) + 1) % 3;
+    let bad = (leader_of(&members).await + 1) % 3;
     all_have(&members, 2_999).await;
     members[bad].stop().await;
     damage(&members[bad]);
@@ -260,7 +261,7 @@ async fn a_damaged_block_is_found_by_reading_it_and_its_node_leaves() {
     let at = verify(&members).await;
     everybody_sees(&members, at, Agreement::Minority).await;
     let node: NodeId = control(&members[bad]).status().node;
-    let round = control(&members[leader_of(&members)]).agreement().round.unwrap();
+    let round = control(&members[leader_of(&members).await]).agreement().round.unwrap();
     let asked = round.asked.iter().find(|asked| asked.node == node).unwrap();
     assert_eq!(standing(asked, &round.asked), Standing::Damaged, "{asked:?}");
     until("it leaves", || has_left(&members[bad])).await;

@@ -59,7 +59,7 @@ async fn a_cluster_whose_certificates_have_all_expired_comes_back_by_itself() {
         member.start().await;
     }
     until("a leader", || members.iter().all(|member| member.node().control().status().leader.is_some())).await;
-    assert!(insert(&members[leader_of(&members)].store(), 2, thing(2)).await.unwrap());
+    assert!(insert(&members[leader_of(&members).await].store(), 2, thing(2)).await.unwrap());
     for member in &mut members {
         assert!(identity(member).not_after().0 > now().0 + 80 * DAY_MS);
         member.stop().await;
@@ -86,7 +86,7 @@ async fn a_certificate_is_renewed_while_the_node_runs() {
 #[tokio::test(flavor = "multi_thread")]
 async fn only_the_node_that_cannot_renew_drops_out_and_it_comes_back_without_a_restart() {
     let (mut members, bundle) = three_and_bundle(|_| {}).await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     let (out, other) = ((leader + 1) % 3, (leader + 2) % 3);
     members[out].stop().await;
     expire(&members[out], &bundle);

@@ -41,7 +41,7 @@ async fn an_idle_cluster_of_distant_sites_keeps_its_leader_and_is_read() {
             relay.close(closed);
         }
     }
-    let store = members[leader_of(&members)].store();
+    let store = members[leader_of(&members).await].store();
     while !insert(&store, 2, thing(2)).await.is_ok_and(|new| new) {
         if get(&store, Freshness::Linearizable, 2).await.is_ok_and(|found| found.is_some()) {
             break;
@@ -99,7 +99,7 @@ async fn a_member_whose_snapshot_takes_longer_than_the_log_is_kept_catches_up() 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_leader_that_nobody_reaches_hands_over() {
     let (members, relays) = three_relayed().await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     relays[leader].close(true);
     let others: Vec<&Member> = members.iter().enumerate().filter(|(at, _)| *at != leader).map(|(_, it)| it).collect();
     let old = members[leader].node().control().status().node;
@@ -129,7 +129,7 @@ async fn a_leader_that_nobody_reaches_hands_over() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_transfer_by_a_leader_that_nobody_reaches_is_a_success() {
     let (members, relays) = three_relayed().await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     relays[leader].close(true);
     let to = members[leader].node().control().transfer(&Request::new("test"), None).await.unwrap();
     until("all know", || members.iter().all(|member| member.node().control().status().leader == Some(to))).await;
@@ -150,9 +150,10 @@ fn failed(member: &Member, kind: &str) -> f64 {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_term_of_a_member_that_reaches_nobody_stays() {
     let mut members = three(|_| {}).await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     let alone = (leader + 1) % members.len();
-    for at in (0..members.len()).filter(|at| *at != alone) {
+    // The leader stops last: otherwise the two followers might elect the one that stays.
+    for at in [(leader + 2) % members.len(), leader] {
         members[at].stop().await;
     }
     let term = || members[alone].node().control().status().term;

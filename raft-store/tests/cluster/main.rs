@@ -18,6 +18,8 @@ mod distance;
 mod members;
 mod moving;
 mod peers;
+#[path = "../../../tests/src/ports.rs"]
+mod ports;
 mod recovery;
 mod relay;
 mod removal;

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use crate::world::{Things, another, first, get, insert, leader_of, thing, three, until};
+use crate::world::{Thing, Things, another, first, get, insert, leader_of, thing, three, until};
 use raft_store_core::{Freshness, Read, Request, StoreError, TxDecision};
 
 #[tokio::test(flavor = "multi_thread")]
@@ -123,7 +123,7 @@ async fn a_name_created_at_three_members_at_once_is_held_once() {
 #[tokio::test(flavor = "multi_thread")]
 async fn leadership_moves_fast_and_a_stopped_leader_is_replaced() {
     let mut members = three(|_| {}).await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     let control = members[leader].node.as_ref().unwrap().control();
     let start = Instant::now();
     let to = control.transfer(&Request::new("test"), None).await.unwrap();
@@ -134,7 +134,7 @@ async fn leadership_moves_fast_and_a_stopped_leader_is_replaced() {
     .await;
     assert!(insert(&members[leader].store(), 7, thing(7)).await.unwrap());
 
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     members[leader].stop().await;
     let survivor = (leader + 1) % 3;
     let start = Instant::now();
@@ -239,7 +239,7 @@ async fn a_learner_that_joins_after_the_log_was_compacted_reads_the_same() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_removed_member_is_refused_by_the_others() {
     let mut members = three(|_| {}).await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     let gone = (leader + 1) % 3;
     let id = members[gone].node.as_ref().unwrap().control().status().node;
     let control = members[leader].node.as_ref().unwrap().control();
@@ -270,18 +270,28 @@ async fn a_removed_member_is_refused_by_the_others() {
 async fn an_expired_record_is_absent_and_then_swept() {
     let mut one = first(|_| {}).await;
     let store = one.store();
-    let done = store
-        .transact(&Request::new("test"), |tx| {
-            let mut row = thing(1);
-            row.expires_ms = tx.now().0 + 700;
-            let _ = tx.put::<Things>(1, row)?;
-            Ok(TxDecision::Commit(()))
-        })
-        .await;
-    done.unwrap();
-    assert!(get(&store, Freshness::Linearizable, 1).await.unwrap().is_some());
-    tokio::time::sleep(Duration::from_millis(800)).await;
-    assert!(get(&store, Freshness::Linearizable, 1).await.unwrap().is_none());
+    let request = Request::new("test");
+    // On a busy machine the record may expire before the first read; then it is written again.
+    let mut was_present = false;
+    while !was_present {
+        let written = store.transact(&request, |tx| {
+            let expires_ms = tx.now().0 + 700;
+            let _ = tx.put::<Things>(1, Thing { expires_ms, ..thing(1) })?;
+            Ok(TxDecision::Commit(expires_ms))
+        });
+        let expires_ms = written.await.unwrap().answer;
+        loop {
+            let read =
+                store.view(&request, Freshness::Linearizable, |view| Ok((view.now().0, view.get::<Things>(&1)?)));
+            let (now, found) = read.await.unwrap().answer;
+            assert_eq!(found.is_some(), now < expires_ms, "at {now}, expiring at {expires_ms}");
+            if found.is_none() {
+                break;
+            }
+            was_present = true;
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+    }
     for _ in 0..100 {
         let left = store
             .view(&Request::new("test"), Freshness::Linearizable, |view| {
@@ -305,7 +315,7 @@ const SLOW_FLUSH: Duration = Duration::from_secs(3);
 #[tokio::test(flavor = "multi_thread")]
 async fn a_linearizable_read_does_not_wait_for_the_flush_of_a_write() {
     let mut members = three(|_| {}).await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     for follower in [(leader + 1) % 3, (leader + 2) % 3] {
         members[follower].stop().await;
         members[follower].options.debug_fsync_delay = Some(SLOW_FLUSH);

@@ -90,16 +90,32 @@ fn entry(member: &Member, attempt: u8, id: u64) -> wire::Entry {
     }
 }
 
-/// Proposes one after the other and returns what was refused within a moment.
-async fn propose(client: &mut PeerClient<Channel>, proposals: Vec<Proposal>) -> Vec<RefusalKind> {
+/// Proposes one after the other, and returns the refusals. Waits so long for the first, and a moment for each further one.
+async fn refusals(client: &mut PeerClient<Channel>, proposals: Vec<Proposal>, mut wait: Duration) -> Vec<RefusalKind> {
     let batch = ProposeBatch { proposals };
     let stream = tokio_stream::StreamExt::chain(tokio_stream::iter([batch]), tokio_stream::pending());
     let mut answers = client.propose(stream).await.unwrap().into_inner();
     let mut refused = Vec::new();
-    while let Ok(Ok(Some(answer))) = tokio::time::timeout(Duration::from_millis(700), answers.message()).await {
+    while let Ok(Ok(Some(answer))) = tokio::time::timeout(wait, answers.message()).await {
         refused.extend(answer.refusals.iter().map(Refusal::kind));
+        if !refused.is_empty() {
+            wait = MOMENT;
+        }
     }
     refused
+}
+
+/// How long to listen for a refusal that is not expected.
+const MOMENT: Duration = Duration::from_millis(700);
+
+/// Sends proposals that are not expected to be refused.
+async fn propose(client: &mut PeerClient<Channel>, proposals: Vec<Proposal>) -> Vec<RefusalKind> {
+    refusals(client, proposals, MOMENT).await
+}
+
+/// Sends a proposal, and waits for its refusal.
+async fn propose_invalid(client: &mut PeerClient<Channel>, proposal: Proposal) -> Vec<RefusalKind> {
+    refusals(client, vec![proposal], Duration::from_secs(30)).await
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -160,7 +176,7 @@ async fn a_member_speaks_for_itself_alone() {
 #[tokio::test(flavor = "multi_thread")]
 async fn messages_that_no_member_would_send_are_refused_and_harm_nobody() {
     let mut members = three(|_| {}).await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     let member = (leader + 1) % 3;
     let mut client = speak(&members[member], &members[leader]).await;
 
@@ -195,24 +211,24 @@ async fn messages_that_no_member_would_send_are_refused_and_harm_nobody() {
     position.mutations = vec![wire::Mutation { kind: Some(wire::mutation::Kind::Delete(key)) }];
     let mut level = sound.clone();
     level.mutations = vec![wire::Mutation { kind: Some(wire::mutation::Kind::Level(u32::MAX)) }];
-    assert_eq!(propose(&mut client, vec![proposal(&foreign)]).await, [RefusalKind::RefusalUnknownTable]);
+    assert_eq!(propose_invalid(&mut client, proposal(&foreign)).await, [RefusalKind::RefusalUnknownTable]);
     for malformed in [unknown_guard, position, level] {
-        let refused = propose(&mut client, vec![proposal(&malformed)]).await;
+        let refused = propose_invalid(&mut client, proposal(&malformed)).await;
         assert_eq!(refused, [RefusalKind::RefusalMalformed]);
     }
     let mut far = sound.clone();
     far.deadline_ms += 3_600_000;
-    assert_eq!(propose(&mut client, vec![proposal(&far)]).await, [RefusalKind::RefusalDeadlineTooFar]);
+    assert_eq!(propose_invalid(&mut client, proposal(&far)).await, [RefusalKind::RefusalDeadlineTooFar]);
     let mut late = sound.clone();
     late.deadline_ms = 1;
-    assert_eq!(propose(&mut client, vec![proposal(&late)]).await, [RefusalKind::RefusalLate]);
+    assert_eq!(propose_invalid(&mut client, proposal(&late)).await, [RefusalKind::RefusalLate]);
     let mut newer = sound.clone();
     newer.level += 1;
-    assert_eq!(propose(&mut client, vec![proposal(&newer)]).await, [RefusalKind::RefusalLevel]);
+    assert_eq!(propose_invalid(&mut client, proposal(&newer)).await, [RefusalKind::RefusalLevel]);
     let garbage = Proposal { entry: vec![0xff; 40], again: false };
     assert_eq!(propose(&mut client, vec![garbage]).await, []);
     let mut follower = speak(&members[leader], &members[member]).await;
-    assert_eq!(propose(&mut follower, vec![proposal(&sound)]).await, [RefusalKind::RefusalNotLeader]);
+    assert_eq!(propose_invalid(&mut follower, proposal(&sound)).await, [RefusalKind::RefusalNotLeader]);
 
     let store = members[member].store();
     assert_eq!(get(&store, Freshness::Linearizable, 500).await.unwrap(), None, "a refused entry took effect");
@@ -225,7 +241,7 @@ async fn messages_that_no_member_would_send_are_refused_and_harm_nobody() {
 #[tokio::test(flavor = "multi_thread")]
 async fn an_attempt_sent_again_and_again_through_two_leaders_takes_effect_once() {
     let mut members = three(|_| {}).await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     let mut client = speak(&members[(leader + 1) % 3], &members[leader]).await;
     let attempt = entry(&members[leader], 7, 700);
     let send = |again| Proposal { entry: attempt.encode_to_vec(), again };
@@ -235,6 +251,10 @@ async fn an_attempt_sent_again_and_again_through_two_leaders_takes_effect_once()
         let found = store.view(&request, Freshness::Linearizable, |view| view.get::<Things>(&700)).await;
         found.unwrap().answer.unwrap().revision
     };
+    while get(&members[leader].store(), Freshness::Linearizable, 700).await.unwrap().is_none() {
+        assert!(members[leader].node().control().status().clock.0 < attempt.deadline_ms, "never committed");
+        tokio::time::sleep(Duration::from_millis(20)).await;
+    }
     let first = read(members[leader].store()).await;
 
     members[leader].node().control().transfer(&Request::new("test"), None).await.unwrap();
@@ -243,7 +263,7 @@ async fn an_attempt_sent_again_and_again_through_two_leaders_takes_effect_once()
             && members[leader].node().control().status().state != "leader"
     })
     .await;
-    let next = leader_of(&members);
+    let next = leader_of(&members).await;
     let mut client = speak(&members[leader], &members[next]).await;
     let applied = members[next].node().control().status().applied;
     assert_eq!(propose(&mut client, vec![send(true), send(true)]).await, []);
@@ -259,7 +279,7 @@ async fn an_attempt_sent_again_and_again_through_two_leaders_takes_effect_once()
 #[tokio::test(flavor = "multi_thread")]
 async fn a_removed_member_s_certificate_opens_nothing() {
     let mut members = three(|_| {}).await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     let gone = (leader + 1) % 3;
     let id = number(&members[gone]);
     let mut before = speak(&members[gone], &members[leader]).await;

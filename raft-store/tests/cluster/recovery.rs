@@ -118,7 +118,7 @@ async fn recovery_is_refused_where_a_quorum_answers() {
 #[tokio::test(flavor = "multi_thread")]
 async fn what_the_survivors_log_holds_is_kept_even_if_nobody_confirmed_it() {
     let mut members = three(|_| {}).await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     assert!(insert(&members[leader].store(), 1, thing(1)).await.unwrap());
     for at in (0..3).filter(|at| *at != leader) {
         members[at].stop().await;

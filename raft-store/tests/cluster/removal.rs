@@ -29,7 +29,7 @@ async fn pair() -> (Member, Member) {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_that_is_gone_can_be_removed() {
     let mut members = three(|_| {}).await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     let (gone, other) = ((leader + 1) % 3, (leader + 2) % 3);
     let node = id(&members[gone]);
     members[gone].stop().await;
@@ -51,7 +51,7 @@ async fn a_member_that_is_gone_can_be_removed() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_leader_that_is_removed_hands_over_first() {
     let mut members = three(|_| {}).await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     let node = id(&members[leader]);
     let start = Instant::now();
     remove(&members[leader], node).await.unwrap();

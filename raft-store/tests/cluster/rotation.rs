@@ -144,7 +144,7 @@ async fn both_rotate_under_load_and_no_write_fails() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_node_that_was_down_during_both_rotations_comes_back() {
     let (mut members, first) = three_and_bundle(|_| {}).await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     let (down, up) = ((leader + 1) % 3, (leader + 2) % 3);
     let id = control(&members[down]).status().node;
     members[down].stop().await;
@@ -175,7 +175,7 @@ async fn a_node_that_was_down_during_both_rotations_comes_back() {
 #[tokio::test(flavor = "multi_thread")]
 async fn whoever_is_left_behind_is_out_and_the_rest_goes_on() {
     let (mut members, _) = three_and_bundle(|_| {}).await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     let (down, up) = ((leader + 1) % 3, (leader + 2) % 3);
     let id = control(&members[down]).status().node;
     let finish = || {
@@ -201,7 +201,7 @@ async fn whoever_is_left_behind_is_out_and_the_rest_goes_on() {
 #[tokio::test(flavor = "multi_thread")]
 async fn what_a_removed_node_knows_opens_nothing() {
     let (mut members, first) = three_and_bundle(|_| {}).await;
-    let leader = leader_of(&members);
+    let leader = leader_of(&members).await;
     let (gone, left) = ((leader + 1) % 3, (leader + 2) % 3);
     let id = control(&members[gone]).status().node;
     let token = control(&members[left])

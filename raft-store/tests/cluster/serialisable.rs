@@ -217,13 +217,13 @@ async fn any_interleaving_at_three_members_is_some_order_of_what_was_acknowledge
 
     for round in 0..3_usize {
         progress(80).await;
-        let leader = leader_of(&members);
+        let leader = leader_of(&members).await;
         drop(members[leader].node().control().transfer(&Request::new("test"), None).await);
         progress(80).await;
         // The first time stops the leader, the other times a follower.
         until("somebody leads", || members.iter().any(|member| member.node().control().status().state == "leader"))
             .await;
-        let gone = (leader_of(&members) + round) % 3;
+        let gone = (leader_of(&members).await + round) % 3;
         *stores[gone].lock() = None;
         members[gone].stop().await;
         progress(80).await;

@@ -1,6 +1,6 @@
 //! A table to write to, and clusters of real members on loopback.
 
-use std::net::{SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::path::Path;
 use std::time::Duration;
 
@@ -80,8 +80,9 @@ pub(crate) fn thing(id: u64) -> Thing {
     Thing { name: format!("thing-{id}"), owner: "nobody".to_owned(), count: 0, expires_ms: 0 }
 }
 
+/// A port that no other test gets, even while its member is stopped.
 pub(crate) fn free_port() -> u16 {
-    TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port()
+    crate::ports::free().unwrap().port()
 }
 
 pub(crate) fn options(folder: &Path, port: u16) -> Options {
@@ -184,11 +185,19 @@ pub(crate) async fn three_and_bundle(change: impl Fn(&mut Options)) -> (Vec<Memb
     (members, bundle)
 }
 
-pub(crate) fn leader_of(members: &[Member]) -> usize {
-    members
-        .iter()
-        .position(|member| member.node.as_ref().is_some_and(|node| node.control().status().state == "leader"))
-        .unwrap()
+/// Waits until a running member leads in the newest term that any of them knows, and returns its position.
+pub(crate) async fn leader_of(members: &[Member]) -> usize {
+    let mut leader = None;
+    until("a member leads", || {
+        let statuses: Vec<_> = members.iter().map(|member| Some(member.node.as_ref()?.control().status())).collect();
+        let newest = statuses.iter().flatten().map(|status| status.term).max();
+        leader = statuses.iter().position(|status| {
+            status.as_ref().is_some_and(|status| status.state == "leader" && Some(status.term) == newest)
+        });
+        leader.is_some()
+    })
+    .await;
+    leader.unwrap()
 }
 
 /// Waits for a condition; it must come true within a minute.

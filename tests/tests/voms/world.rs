@@ -29,7 +29,7 @@ impl World {
     pub(crate) async fn new() -> Result<Self> {
         let (folder, vo) = (TempDir::with_prefix("woad-voms-")?, TestVo::new()?);
         let ports: Vec<u16> = (0..3).map(|_| Ok(free_address()?.port())).collect::<Result<_>>()?;
-        let certificates: Vec<SocketAddr> = (0..3).map(|_| free_address()).collect::<Result<_>>()?;
+        let certificates: Vec<SocketAddr> = (0..3).map(|_| free_address()).collect::<Result<_, _>>()?;
         let site = |(port, listen): (&u16, &SocketAddr)| {
             let listens = format!("[certificates]\nlisten = ['{listen}']\n");
             let sections = vo.sections(*port).replacen("[certificates]\n", &listens, 1);
