@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 
 import { asked, done, ensure } from './conversation.mjs';
-import { closed, look, person } from './looking.mjs';
+import { clickAndLoad, closed, look, person } from './looking.mjs';
 
 /** A browser window with one of the certificates. */
 const owner = (name) => {
@@ -12,7 +12,7 @@ const owner = (name) => {
 };
 const here = async (page) => `${page.url()}: ${(await page.locator('body').innerText()).slice(0, 300)}`;
 const says = async (page, words) => ensure((await page.locator('main').innerText()).includes(words), `not “${words}” at ${await here(page)}`);
-const pressed = (page, name) => Promise.all([page.waitForLoadState('load'), page.getByRole('button', { name }).click()]);
+const pressed = (page, name) => clickAndLoad(page.getByRole('button', { name }));
 const followed = async (page, name) => {
   const before = page.url();
   await page.getByRole('link', { name }).click();

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { text as bodyOf } from 'node:stream/consumers';
 
 import { asked, done, ensure, turn } from './conversation.mjs';
-import { closed, look as lookAt, onFirstScreen, person } from './looking.mjs';
+import { clickAndLoad, closed, look as lookAt, onFirstScreen, person } from './looking.mjs';
 
 // ---- the application at which the person signs in -----------------------------------------------------------------------
 
@@ -46,8 +46,7 @@ async function look(name) {
   await turn();
 }
 
-const pressed = async (locator) => Promise.all([page.waitForLoadState('load'), locator.click()]);
-const submitted = async (form = page.locator('form[method=post]').first()) => pressed(form.locator('button:not([name=abort])').first());
+const submitted = async (form = page.locator('form[method=post]').first()) => clickAndLoad(form.locator('button:not([name=abort])').first());
 const at = (path) => new URL(page.url()).origin === new URL(asked.issuer).origin && new URL(page.url()).pathname.startsWith(path);
 const here = async () => `${page.url()}: ${(await page.locator('body').innerText()).slice(0, 300)}`;
 
@@ -95,7 +94,7 @@ await login(asked.user, asked.password);
 ensure(at('/consent'), `no consent page: ${await here()}`);
 ensure(await onFirstScreen(page, '[name=authorize]'), 'people have to look for the button');
 await look('consent');
-await pressed(page.locator('[name=abort]'));
+await clickAndLoad(page.locator('[name=abort]'));
 ensure((await visited(1)).error === 'access_denied', `denied: ${JSON.stringify(visits)}`);
 await turn();
 await page.goto(authorize());

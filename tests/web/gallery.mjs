@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 
 import { asked, done, ensure } from './conversation.mjs';
-import { closed, look, onFirstScreen, person } from './looking.mjs';
+import { clickAndLoad, closed, look, onFirstScreen, person } from './looking.mjs';
 
 const at = (path, issuer = asked.issuer) => new URL(path, issuer).href;
 const authorize = (client, further = {}) => {
@@ -13,7 +13,7 @@ const authorize = (client, further = {}) => {
   url.search = new URLSearchParams({ ...parameters, ...pkce, ...further });
   return url.href;
 };
-const pressed = (page, selector) => Promise.all([page.waitForLoadState('load'), page.locator(selector).first().click()]);
+const pressed = (page, selector) => clickAndLoad(page.locator(selector).first());
 const focused = (page) => page.evaluate('document.activeElement.id');
 /** Lets a form be sent that the browser would hold back. */
 const unchecked = (page) => page.evaluate('for (const form of document.forms) form.noValidate = true');

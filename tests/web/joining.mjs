@@ -2,12 +2,11 @@
 // signs the rules, and goes to work. One act for each run, between which the test reads their mails.
 
 import { asked, done, ensure, turn } from './conversation.mjs';
-import { closed, look as lookAt, person } from './looking.mjs';
+import { clickAndLoad, closed, look as lookAt, person } from './looking.mjs';
 
 const page = await person();
 const at = (path) => new URL(path, asked.issuer).href;
 const here = async () => `${page.url()}: ${(await page.locator('body').innerText()).slice(0, 400)}`;
-const pressed = async (locator) => Promise.all([page.waitForLoadState('load'), locator.click()]);
 
 /** Looks at the page, and goes on at another node. */
 async function look(name) {
@@ -18,20 +17,20 @@ async function look(name) {
 async function login(user, password) {
   await page.fill('input[name=username]', user);
   await page.fill('input[name=password]', password);
-  await pressed(page.locator('form:has(input[name=password]) button:not([name=abort])').first());
+  await clickAndLoad(page.locator('form:has(input[name=password]) button:not([name=abort])').first());
 }
 
 /** Signs the rules, to which a sign-in leads. */
 async function sign(name) {
   ensure(page.url().includes('/login/rules'), `not led to the rules: ${await here()}`);
   await look(name);
-  await pressed(page.locator('form[method=post]:has(input[name=version]) button').first());
+  await clickAndLoad(page.locator('form[method=post]:has(input[name=version]) button').first());
 }
 
 const acts = {
   async apply() {
     await page.goto(at('/login'));
-    await pressed(page.locator('a[href^="/register"], a[href^="/start-registration"]').first());
+    await clickAndLoad(page.locator('a[href^="/register"], a[href^="/start-registration"]').first());
     await look('register');
     await page.fill('input[name=given_name]', 'Mira');
     await page.fill('input[name=family_name]', 'Vogt');
@@ -41,7 +40,7 @@ const acts = {
     await page.fill('textarea[name=notes]', 'I measure neutrons with Ben.');
     // Whoever sends a form within three seconds is taken for a program, and asked to send it once more.
     await page.waitForTimeout(3_200);
-    await pressed(page.locator('form:has(input[name=email]) button').first());
+    await clickAndLoad(page.locator('form:has(input[name=email]) button').first());
     ensure(page.url().includes('done=sent'), `not sent: ${await here()}`);
     await look('register-sent');
   },
@@ -50,7 +49,7 @@ const acts = {
     // Opening the link, as mail filters do, changes nothing.
     for (let times = 0; times < 3; times += 1) await page.goto(at(asked.confirm));
     await look('register-confirm');
-    await pressed(page.locator('form[method=post]:has(input[name=csrf]) .actions button').first());
+    await clickAndLoad(page.locator('form[method=post]:has(input[name=csrf]) .actions button').first());
     await look('register-waits');
 
     await page.context().clearCookies();
@@ -60,7 +59,7 @@ const acts = {
     await page.goto(at('/requests'));
     await look('requests');
     await page.locator('input[type=checkbox][name^=request-]').first().check();
-    await pressed(page.locator('button[name=act][value=approve]').first());
+    await clickAndLoad(page.locator('button[name=act][value=approve]').first());
     ensure((await page.locator('.notice.good').count()) === 1, `not approved: ${await here()}`);
     await look('requests-approved');
   },
@@ -69,7 +68,7 @@ const acts = {
     await page.goto(at(asked.choose));
     await look('choose-password');
     for (const field of await page.locator('input[type=password]').all()) await field.fill(asked.password);
-    await pressed(page.locator('form:has(input[type=password]) button').first());
+    await clickAndLoad(page.locator('form:has(input[type=password]) button').first());
 
     await page.goto(at(asked.start));
     await login('mira', asked.password);

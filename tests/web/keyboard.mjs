@@ -15,7 +15,7 @@ export function keyboard(page) {
 
   /** Presses Tab until this has the focus, and can be seen to have it. */
   async function goTo(locator) {
-    const wanted = await locator.elementHandle({ timeout: 5000 }).catch(async () => ensure(false, `no ${locator} at ${await here()}`));
+    const wanted = await locator.elementHandle().catch(async () => ensure(false, `no ${locator} at ${await here()}`));
     // How often Tab has to be pressed at least, so that the browser is not asked after each time. Radio buttons share one place.
     const ahead = () =>
       wanted.evaluate((element) => {

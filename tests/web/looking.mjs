@@ -37,6 +37,12 @@ export async function person(options = {}) {
   return page;
 }
 
+/** Clicks, and waits until the resulting page has loaded. In this order: before the click, the old page counts as loaded. */
+export async function clickAndLoad(locator) {
+  await locator.click();
+  await locator.page().waitForLoadState('load');
+}
+
 /** What axe finds wrong, as text. No page has frames of another origin, for which it would open a second page each time. */
 async function faults(page) {
   const { violations } = await new AxeBuilder({ page }).setLegacyMode().withTags(RULES).analyze();
@@ -49,6 +55,7 @@ let looks = 0;
 
 /** Looks at a page at each size. What is wrong with it is told by `closed`, so that one run finds the flaws of all pages. */
 export async function look(page, name) {
+  await page.waitForLoadState('load');
   const judged = process.env.WOAD_FULL === '1' ? Object.keys(SIZES) : [IN_TURN[looks++ % IN_TURN.length]];
   for (const [size, viewport] of Object.entries(SIZES)) {
     await page.setViewportSize(viewport);

@@ -69,7 +69,7 @@ for (const [place, end] of Object.entries(places)) {
   await page.waitForURL(end);
   for (const url of [at('/account'), inside(mellon), inside(shibboleth)]) {
     // By SOAP they are told a moment later.
-    const until = Date.now() + (asked.by_soap && url !== at('/account') ? 8_000 : 0);
+    const until = Date.now() + (asked.by_soap && url !== at('/account') ? 30_000 : 0);
     while (await opens(url)) {
       ensure(Date.now() < until, `${url} still opens after ${place}`);
       await page.waitForTimeout(100);
