@@ -23,10 +23,8 @@ async fn steps(world: &World, place: usize) -> Option<u64> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_next_leader_ends_the_deletion_of_a_group_that_a_killed_one_began() -> Result<()> {
     let mut world = World::new().await?;
-    let leader = world.cluster.leader(&[0, 1, 2]).await?;
-    let at = (leader + 1) % 3;
-    let client = Scim::client(&world.node(at).admin, &world.realm).await?;
-    let scim = Scim::connect(&world.node(at).https, &client).await?;
+    let client = Scim::client(&world.node(0).admin, &world.realm).await?;
+    let scim = Scim::connect(&world.node(0).https, &client).await?;
     let group = scim.group("physics").await?;
     let mut people = Vec::new();
     for number in 0..MEMBERS {
@@ -41,20 +39,25 @@ async fn the_next_leader_ends_the_deletion_of_a_group_that_a_killed_one_began() 
         scim.patch(&format!("/Groups/{group}"), json!({"op": "add", "path": "members", "value": members})).await?;
     }
 
+    let leader = world.cluster.leader(&[0, 1, 2]).await?;
+    let scim = scim.at(&world.node((leader + 1) % 3).https);
     scim.send(Method::DELETE, &format!("/Groups/{group}"), None).await?.expect(204)?;
     world.cluster.nodes[leader].kill().await?;
     let survivors: Vec<usize> = (0..3).filter(|place| *place != leader).collect();
-    let next = world.cluster.leader(&survivors).await?;
+    world.cluster.leader(&survivors).await?;
 
     // Gone is gone, whatever is left of its rows.
-    for place in survivors {
+    for &place in &survivors {
         let scim = scim.at(&world.node(place).https);
         ensure!(scim.send(Method::GET, &format!("/Groups/{group}"), None).await?.status == 404, "it is back");
         let one = scim.send(Method::GET, &format!("/Users/{}", people[0]), None).await?.expect(200)?.json()?;
         ensure!(one.get("groups").and_then(Value::as_array).is_none_or(Vec::is_empty), "a member of nothing: {one}");
     }
     scim.group("physics").await.context("its name is free")?;
-    let ended = async || steps(&world, next).await.filter(|steps| *steps > 0);
+    let ended = async || {
+        let next = world.cluster.leader(&survivors).await.ok()?;
+        steps(&world, next).await.filter(|steps| *steps > 0)
+    };
     let (steps, took) = eventually("the next leader takes the steps that are left", LIMIT, ended).await?;
     println!("{steps} steps at the next leader, the first within {took:?}");
 

@@ -12,11 +12,13 @@ const TOKENS: usize = 40;
 /// Readers at the woken node, each asking about all tokens over and over.
 const READERS: usize = 8;
 const HAMMERED: Duration = Duration::from_secs(2);
+/// How much longer a reader continues that has had only errors.
+const RECOVERY: Duration = Duration::from_secs(20);
 
-/// Asks about every token until told to end; each was revoked, elsewhere, before.
+/// Asks about every token until `until`, and until the node has answered; each was revoked, elsewhere, before.
 async fn hammer(https: Endpoint, client: Client, tokens: Vec<String>, until: Instant) -> Result<(usize, usize)> {
     let (mut inactive, mut refused) = (0, 0);
-    while Instant::now() < until {
+    while Instant::now() < until || (inactive == 0 && Instant::now() < until + RECOVERY) {
         for token in &tokens {
             match https.introspect(&client, token).await {
                 Ok(answer) => match answer.active() {

@@ -49,10 +49,13 @@ async fn a_lost_node_is_replaced_in_one_step_that_can_be_interrupted() -> Result
     ensure!(ended.status.success() && told.contains("node 4 has taken over"), "{told}");
     ensure!(fs::read_to_string(&file)? == token, "another token was made, although the new node had joined");
 
-    let status = world.node(asked).status().await?;
-    let members = status["members"].as_array().context("no members")?;
+    // The leader has committed the new membership; this node may be the last to receive it.
+    let without_old = async || {
+        let members = world.node(asked).status().await.ok()?["members"].as_array()?.clone();
+        members.iter().all(|member| member["id"] != old).then_some(members)
+    };
+    let (members, _) = eventually("the old member is gone", LIMIT, without_old).await?;
     ensure!(members.len() == 3 && members.iter().all(|member| member["voter"] == true), "{members:?}");
-    ensure!(members.iter().all(|member| member["id"] != old), "{members:?}");
     let again = tokio::time::timeout(LIMIT, replace(world.node(asked), old, &file)?.wait_with_output()).await??;
     ensure!(again.status.success(), "said again, it is done: {}", String::from_utf8(again.stderr)?);
     world.cluster.finish().await

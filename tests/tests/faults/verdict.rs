@@ -15,22 +15,28 @@ fn told(node: &Node, words: &[&str]) -> Result<(String, Option<i32>)> {
     Ok((String::from_utf8(output.stdout)?, output.status.code()))
 }
 
-/// Waits until all these nodes begin their status with the same verdict, and end with this exit status.
+/// Checks that the status, its JSON and the doctor begin with this verdict at a node, and the exit status.
+fn check_verdict(node: &Node, verdict: &str, exit: i32) -> Result<()> {
+    let (text, code) = told(node, &["cluster", "status"])?;
+    ensure!(text.starts_with(verdict) && code == Some(exit), "the status says {text}, exit status {code:?}");
+    let (json, _) = told(node, &["--output", "json", "cluster", "status"])?;
+    let status: Value = serde_json::from_str(&json)?;
+    let summary = status["health"]["summary"].as_str().context("no summary")?;
+    ensure!(summary.starts_with(verdict), "in JSON: {summary}");
+    let (advice, code) = told(node, &["cluster", "doctor"])?;
+    ensure!(advice.starts_with(verdict) && code == Some(1), "the doctor says {advice}, exit status {code:?}");
+    Ok(())
+}
+
+/// Waits until each of these nodes gives this verdict in all three forms.
 async fn all_say(cluster: &Cluster, places: &[usize], verdict: &str, exit: i32) -> Result<()> {
     for place in places {
         let node = cluster.node(*place)?;
-        let mut last = (String::new(), None);
+        let mut last = String::new();
         let said = eventually(verdict, NOTICED, async || {
-            last = told(node, &["cluster", "status"]).ok()?;
-            (last.0.starts_with(verdict) && last.1 == Some(exit)).then_some(())
+            check_verdict(node, verdict, exit).map_err(|error| last = format!("{error:#}")).ok()
         });
-        said.await.with_context(|| format!("node {} says {last:?}", place + 1))?;
-        let (json, _) = told(node, &["--output", "json", "cluster", "status"])?;
-        let status: Value = serde_json::from_str(&json)?;
-        let summary = status["health"]["summary"].as_str().context("no summary")?;
-        ensure!(summary.starts_with(verdict), "in JSON: {summary}");
-        let (advice, code) = told(node, &["cluster", "doctor"])?;
-        ensure!(advice.starts_with(verdict) && code == Some(1), "the doctor says {advice}, exit status {code:?}");
+        said.await.with_context(|| format!("node {}: {last}", place + 1))?;
     }
     Ok(())
 }

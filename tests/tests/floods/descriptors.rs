@@ -69,8 +69,7 @@ async fn connections_take_no_descriptor_from_raft_and_too_few_stop_the_start() -
     ensure!(u64::try_from(open)? < FILES - 500, "Raft and the database have no descriptors left: {open}");
     let before = writers.count();
     world.target().https.token(&world.client).await?;
-    tokio::time::sleep(std::time::Duration::from_secs(2)).await;
-    ensure!(writers.count() > before, "nothing is written");
+    eventually("writes continue", PATIENCE, async || (writers.count() > before).then_some(())).await?;
     println!("processor time of the node: {} s", processor(&pid)? - worked);
     drop(held);
     drop(writers.stop().await);

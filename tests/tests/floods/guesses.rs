@@ -46,7 +46,11 @@ async fn guesses_are_limited_by_name_or_address_and_nobody_else_is() -> Result<(
         let nobody = Client { id: format!("nobody-{number}"), secret: "guess".to_owned() };
         ensure!([401, 429].contains(&introspects(&at, &nobody).await?.0));
     }
-    let answer = at.get_as("/userinfo", "not.a.token").await?;
+    let mut answer = at.get_as("/userinfo", "not.a.token").await?;
+    if answer.status == 401 {
+        // The address regains one attempt every ten seconds, and that may have been just now.
+        answer = at.get_as("/userinfo", "not.a.token").await?;
+    }
     ensure!(answer.status == 429 && !answer.header("retry-after").is_empty(), "{}", answer.status);
     // This node hears of a new client a moment after the one that made it.
     let third = world.cluster.client(0, &world.realm, "third").await?;

@@ -2,14 +2,13 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use tokio::task::JoinSet;
-use woad_tests::not_exercised;
 use woad_tests::raw::Raw;
+use woad_tests::{eventually, not_exercised};
 
-use crate::world::{TARGET, World, many_files};
+use crate::world::{PATIENCE, TARGET, World, many_files};
 
 const LIMIT: u64 = 256 * 1024 * 1024;
 /// Requests at once, each with most of the largest form.
@@ -100,8 +99,7 @@ async fn a_node_in_256_mib_sheds_and_survives() -> Result<()> {
     );
     ensure!(shed > 0 && counted > 0.0, "nothing was shed");
     ensure!(world.cluster.node_mut(TARGET)?.runs()?, "the node was killed");
-    tokio::time::sleep(Duration::from_millis(500)).await;
-    world.serves().await?;
+    eventually("the node serves again", PATIENCE, async || world.serves().await.ok()).await?;
     world.cluster.node_mut(TARGET)?.terminate().await?;
     world.cluster.node_mut(TARGET)?.start(None)?;
     world.cluster.node_mut(TARGET)?.ready().await?;

@@ -123,12 +123,15 @@ async fn a_federation_is_loaded_in_little_memory_and_a_source_that_fails_keeps_i
     after(5).await?;
     let state =
         async || anyhow::Ok(world.call("GET", "/identity-managers/fed", &Value::Null).await?.json()?["sync"].clone());
-    let (stored, applied) = (state().await?, node.figure("applied").await?);
-    after(loads().await? + 3).await?;
-    ensure!(
-        state().await? == stored && node.figure("applied").await? == applied,
-        "an unchanged federation was written"
-    );
+    let stored = state().await?;
+    // The node also writes audit checkpoints and statistics by itself, but not with every load.
+    let writes_nothing = async || {
+        let applied = node.figure("applied").await.ok()?;
+        after(loads().await.ok()? + 3).await.ok()?;
+        (node.figure("applied").await.ok()? == applied).then_some(())
+    };
+    eventually("three loads in a row write nothing", PATIENCE, writes_nothing).await?;
+    ensure!(state().await? == stored, "an unchanged federation was written");
     world.change("fed", &json!({ "sync_every": "0" })).await?;
 
     for (document, words) in [
@@ -238,6 +241,7 @@ async fn institutes_come_by_mdq_outlast_the_leader_and_end_with_their_metadata()
     eventually("metadata that end soon are loaded", PATIENCE, ends_soon).await?;
     it.offers(5, false).await?;
     it.offers(4, true).await?;
-    ensure!(it.world.woadctl("idm list")?.contains("its metadata could not be loaded"));
+    let warns = async || it.world.woadctl("idm list").ok()?.contains("its metadata could not be loaded").then_some(());
+    eventually("the list reports the expired metadata", PATIENCE, warns).await?;
     it.world.cluster.finish().await
 }

@@ -3,12 +3,12 @@
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 use woad_tests::saml::{self, SamlKey, Saying, encrypted, entity, entity_id};
-use woad_tests::{Browser, PASSWORD, Page, Person, Tokens, not_exercised, unescaped};
+use woad_tests::{Browser, PASSWORD, Page, Person, Tokens, eventually, not_exercised, unescaped};
 
 use crate::mock_institute::{
     EPPN, SUBJECT_ID, answering, between, depart, form, message, post, sign_in, signed, visit,
 };
-use crate::world::{SCOPE, World, claims, groups, says, with};
+use crate::world::{PATIENCE, SCOPE, World, claims, groups, says, with};
 
 const MIRA: (&str, &str) = (EPPN, "mira@u0.example");
 
@@ -91,7 +91,9 @@ async fn people_are_known_by_any_lasting_identifier_that_they_ever_had() -> Resu
     for sent in [[lasting, jo], [(SUBJECT_ID, "new@u0.example"), MIRA]] {
         ensure!(says(&visit(&world, uni, &sent).await?.1, "more than one person"), "{sent:?}");
     }
-    ensure!(world.cluster.node(0)?.log().matches("AmbiguousIdentifiersEvent").count() >= 2);
+    let node = world.cluster.node(0)?;
+    let logged = async || (node.log().matches("AmbiguousIdentifiersEvent").count() >= 2).then_some(());
+    eventually("both refusals are in the log", PATIENCE, logged).await?;
     ensure!(
         says(&visit(&world, uni, &[("mail", "who@u0.example")]).await?.1, "lasting identifier"),
         "a transient name counts"

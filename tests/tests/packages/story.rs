@@ -82,14 +82,18 @@ async fn replace(hosts: &mut Hosts) -> Result<()> {
     hosts.boot().await?.run(&format!("{INSTALL} /srv/newer.deb"))?;
     let replacing = hosts.host(1)?.start("woadctl cluster replace 3 --yes --destroyed --token-file /srv/token")?;
     let token = hosts.share().join("token");
-    eventually("there is a token", Duration::from_secs(20), async || token.exists().then_some(())).await?;
+    let written = async || std::fs::read_to_string(&token).ok().filter(|token| token.ends_with('\n'));
+    eventually("there is a token", Duration::from_secs(20), written).await?;
     hosts.host(4)?.run(&format!("woadctl setup --join-token-file /srv/token {CERTIFICATE}"))?;
     let replaced = replacing.wait_with_output()?;
     ensure!(replaced.status.success(), "{}", String::from_utf8_lossy(&replaced.stderr));
     hosts.host(3)?.run("systemctl disable --now woad")?;
-    let status = hosts.host(4)?.run("woadctl cluster status")?;
-    ensure!(status.starts_with("healthy: 3 voters"), "{status}");
-    Ok(())
+    let (host, mut status) = (hosts.host(4)?, String::new());
+    let well = eventually("three voters are healthy", Duration::from_secs(60), async || {
+        status = host.run("woadctl cluster status").ok()?;
+        status.starts_with("healthy: 3 voters").then_some(())
+    });
+    well.await.map(drop).context(status)
 }
 
 /// Waits until all members are well again.

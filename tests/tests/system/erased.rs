@@ -62,14 +62,24 @@ async fn visit(
 /// Writes until a snapshot is newer than everything that is there now, and the log before it is gone.
 async fn write_on(node: &Node, realm: &Realm, round: &str) -> Result<()> {
     let applied = node.figure("applied").await?;
-    for number in 0..200 {
+    let write = async |number: u32| {
         let attributes: Vec<Value> =
             (0..8).map(|at| json!({ "name": format!("a{at}"), "value": "x".repeat(100) })).collect();
         let body = json!({ "user_name": format!("filler-{round}-{number}"), "attributes": attributes });
-        node.admin.post(&format!("/v1/realms/{}/users", realm.id), &body).await?.expect(201)?;
+        node.admin.post(&format!("/v1/realms/{}/users", realm.id), &body).await?.expect(201)
+    };
+    let mut number = 0;
+    while number < 200 {
+        write(number).await?;
+        number += 1;
     }
-    let newer = async || node.figure("snapshot").await.ok().filter(|index| *index > applied);
-    eventually("a newer snapshot is built", PATIENCE, newer).await?;
+    // The log is purged after the snapshot is built, and only up to it.
+    let purged = async || {
+        number += 1;
+        write(number).await.ok()?;
+        node.figure("purged").await.ok().filter(|index| *index > applied)
+    };
+    eventually("a newer snapshot replaces the log", PATIENCE, purged).await?;
     Ok(())
 }
 

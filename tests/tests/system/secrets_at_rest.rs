@@ -102,8 +102,12 @@ async fn no_secret_password_token_session_or_signing_key_stands_in_a_data_folder
     let signature = finder(issued.iter().filter_map(|token| token.rsplit('.').next()).map(str::as_bytes))?;
     let (private_key, known) = (finder(PRIVATE_KEYS)?, finder([id.as_bytes()])?);
     for node in &cluster.nodes {
-        let mut all = Vec::new();
-        files(&node.data(), &mut all)?;
+        // The node is running: a snapshot or a compaction may remove a file between listing and reading.
+        let read = async || {
+            let mut all = Vec::new();
+            files(&node.data(), &mut all).ok().map(|()| all)
+        };
+        let (all, _) = eventually("all files are read", std::time::Duration::from_secs(20), read).await?;
         let number = node.place + 1;
         let mut found = Vec::new();
         for (path, content) in &all {

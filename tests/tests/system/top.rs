@@ -5,7 +5,7 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::json;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::process::Command;
-use woad_tests::{Cluster, program};
+use woad_tests::{Cluster, eventually, program};
 
 const PATIENCE: Duration = Duration::from_secs(30);
 /// How a terminal is told to show the screen that programs have for themselves, and the other one again.
@@ -18,6 +18,8 @@ async fn top_shows_what_all_nodes_do_and_leaves_the_terminal_as_it_was() -> Resu
     let realm = cluster.realm(0, json!({})).await?;
     let client = cluster.client(0, &realm, "caller").await?;
     let [one, two, three] = &cluster.nodes[..] else { panic!("three nodes") };
+    let healthy = async || (two.status().await.ok()?["health"]["condition"] == "healthy").then_some(());
+    eventually("the cluster is healthy", PATIENCE, healthy).await?;
     let woadctl = program("woadctl")?.display().to_string();
     let socket = two.data().join("woad.sock").display().to_string();
     let busy = async {
