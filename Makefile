@@ -67,7 +67,7 @@ chaos: ## 500 seeds of the simulation, then the full fault matrix, as root; ARGS
 upgrade-check: ## the last release beside today's: each kind leads; under load, nodes are upgraded, put back and upgraded again
 	@$(STEP) 'set-up' scripts/setup.sh test
 	@$(STEP) 'build tests and the programs under test' $(BUILD) --bins --test released
-	@$(SH) 'WOAD_RELEASED_PROGRAM=$$(scripts/released.sh 154930f); export WOAD_RELEASED_PROGRAM; \
+	@$(SH) 'WOAD_RELEASED_PROGRAM=$$(scripts/released.sh 53611cb1); export WOAD_RELEASED_PROGRAM; \
 		exec scripts/test.sh --test released --run-ignored only'
 
 .PHONY: verify
@@ -153,9 +153,9 @@ bench-twice: bench-build ## the same as bench-quick two times, and how far the r
 		exec python3 scripts/performance.py compare "$$CARGO_TARGET_DIR"/bench-{1,2}.json'
 
 .PHONY: bench-against
-bench-against: bench-build ## tokens, store, transactions and SCIM beside those of an earlier release, in one run: RELEASE=154930f, any commit or tag; ARGS='--only store': some
-	@$(SH) 'programs=$$(scripts/released.sh --bench "$(or $(RELEASE),154930f)"); WOAD_PEERS="$$(scripts/peers.sh)" \
-		exec "$$CARGO_TARGET_DIR/release/woad-benches" against "$(or $(RELEASE),154930f)" "$$programs" $(ARGS)'
+bench-against: bench-build ## tokens, store, transactions and SCIM beside those of an earlier release, in one run: RELEASE=53611cb1, any commit or tag; ARGS='--only store': some
+	@$(SH) 'programs=$$(scripts/released.sh --bench "$(or $(RELEASE),53611cb1)"); WOAD_PEERS="$$(scripts/peers.sh)" \
+		exec "$$CARGO_TARGET_DIR/release/woad-benches" against "$(or $(RELEASE),53611cb1)" "$$programs" $(ARGS)'
 
 .PHONY: bench-build
 bench-build:

@@ -206,7 +206,8 @@ impl<T: Transport> Browser<T> {
         if !page.asks_for("password") {
             return Ok(page);
         }
-        let form = page.form("password")?.with("username", user_name).with("password", password);
+        // `find` is the form's other button, which continues with an organisation.
+        let form = page.form("password")?.without("find").with("username", user_name).with("password", password);
         self.submit(&form).await
     }
 

@@ -33,6 +33,8 @@ mod tokens;
 #[cfg(test)]
 mod golden;
 #[cfg(test)]
+mod golden_tables_test;
+#[cfg(test)]
 mod testing;
 
 use raft_store_core::{Abort, TxDecision};

@@ -15,6 +15,19 @@ pub(crate) fn paths(document: &Value) -> Result<Value> {
     in_place(document.get("paths").context("no paths")?, document, &mut Vec::new())
 }
 
+/// The schemas of a document by name, each with the names of its properties. Generated clients name their types after them; and a
+/// name that moves to another schema, as numbered ones such as `Shown2` can, loses its properties.
+///
+/// # Errors
+/// When the document has no schemas.
+pub(crate) fn schemas(document: &Value) -> Result<Value> {
+    let all = document.pointer("/components/schemas").and_then(Value::as_object).context("no schemas")?;
+    let properties = |schema: &Value| -> Value {
+        schema.get("properties").and_then(Value::as_object).into_iter().flat_map(|all| all.keys().cloned()).collect()
+    };
+    Ok(all.iter().map(|(name, schema)| (name.clone(), properties(schema))).collect())
+}
+
 fn in_place<'a>(part: &'a Value, document: &'a Value, above: &mut Vec<&'a str>) -> Result<Value> {
     match part {
         Value::Object(members) => {

@@ -5,7 +5,7 @@ use std::time::{SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
-use woad_tests::{Application, Browser, Client, Endpoint, FalseClock, Kind, Node, Person};
+use woad_tests::{Application, Browser, Client, Endpoint, Kind, Node, Person};
 
 use crate::holds::holds;
 use crate::{json, text, woadctl};
@@ -21,8 +21,8 @@ const ANSWERS: [(&str, &str); 6] = [
 ];
 
 pub(crate) struct Facts {
-    release: &'static str,
-    facts: Value,
+    pub(crate) release: &'static str,
+    pub(crate) facts: Value,
 }
 
 impl Facts {
@@ -34,26 +34,26 @@ impl Facts {
         self.facts.pointer(at).and_then(Value::as_str).map(str::to_owned).with_context(|| format!("no {at}"))
     }
 
-    fn client(&self, id: &str) -> Result<Client> {
+    pub(crate) fn client(&self, id: &str) -> Result<Client> {
         Ok(Client { id: id.to_owned(), secret: self.text(&format!("/clients/{id}"))? })
     }
 
-    fn application(&self) -> Result<Application> {
+    pub(crate) fn application(&self) -> Result<Application> {
         Ok(Application::of(self.client("webapp")?, &self.text("/redirect_uri")?, Kind::Confidential))
     }
 
-    fn person(&self, user_name: &str) -> Result<Person> {
+    pub(crate) fn person(&self, user_name: &str) -> Result<Person> {
         Ok(Person { id: String::new(), user_name: user_name.to_owned(), password: self.text("/password")? })
     }
 
-    /// A wall clock that shows the last minute of the day on which the data were made, or the true time on that day. Refresh
-    /// tokens end after a year, and clients that nobody uses after a day.
-    pub(crate) fn its_day(&self) -> Result<FalseClock> {
+    /// The offset in seconds of a wall clock that shows the last minute of the day on which the data were made, or the true time on
+    /// that day. Refresh tokens end after a year, and clients that nobody uses after a day.
+    pub(crate) fn its_day(&self) -> Result<i64> {
         let last_minute = format!("{} 23:59 UTC", self.text("/made")?);
         let date = Command::new("date").args(["+%s", "-d", &last_minute]).output()?;
         let then: i64 = String::from_utf8(date.stdout)?.trim().parse().context(last_minute)?;
         let now = i64::try_from(SystemTime::now().duration_since(UNIX_EPOCH)?.as_secs())?;
-        Ok(FalseClock::By((then - now).min(0)))
+        Ok((then - now).min(0))
     }
 
     /// Tokens, sign-ins, revocations.

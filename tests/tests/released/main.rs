@@ -4,6 +4,7 @@
 
 mod document;
 mod facts;
+mod facts_of_0_3;
 mod holds;
 mod load;
 mod mixed;
@@ -18,8 +19,10 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use woad_tests::{Node, program};
 
-/// The releases that have a folder, by commit: 0.1, 0.2.
-const RELEASES: [&str; 2] = ["bcc1b0a", "154930f"];
+/// The releases that have a folder, by commit: 0.1, 0.2, 0.3.
+const RELEASES: [&str; 3] = ["bcc1b0a", "154930f", "53611cb1"];
+/// The releases from 0.3 on. Their folders hold more, and the names of their OpenAPI schemas must stay.
+const SINCE_0_3: &[&str] = RELEASES.split_at(2).1;
 
 fn folder(release: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("released").join(release)

@@ -7,8 +7,8 @@ use woad_tests::{Client, Cluster, Person, Realm, Site};
 
 use crate::last_release;
 
-/// What 0.2 calls itself.
-const OLD_VERSION: &str = "0.1.0";
+/// The version of the last release.
+const OLD_VERSION: &str = "0.3.0";
 
 /// Makes a person at each node in turn and reads them at the next; a token of each node is active at all.
 async fn works(cluster: &Cluster, realm: &Realm, client: &Client, when: &str) -> Result<()> {

@@ -35,7 +35,7 @@ async fn a_cluster_is_upgraded_and_put_back_and_upgraded_again_and_nobody_notice
         answer.expect(200).ok()?.json().ok()
     });
     let level = raised.await?.0["level"].clone();
-    ensure!(level.as_u64() > Some(1), "{level}");
+    ensure!(level.as_u64() > Some(3), "{level}");
     let promised = load.stop().await?;
     println!("nothing of this was lost, and nothing failed twice: {promised}");
     cluster.finish().await

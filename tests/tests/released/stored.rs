@@ -6,7 +6,7 @@ use std::process::Command;
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use tempfile::TempDir;
-use woad_tests::{Cluster, Endpoint, Node, Site, not_exercised};
+use woad_tests::{Cluster, Endpoint, FalseClock, Node, Site, not_exercised};
 
 use crate::facts::Facts;
 use crate::{RELEASES, folder, woadctl};
@@ -55,7 +55,8 @@ async fn a_released_data_folder_opens_whole_and_its_level_rises() -> Result<()> 
         unpack(release, "data.tar.gz", copy.path())?;
         let facts = Facts::of(release)?;
         let mut site = Site { data: Some(copy.path().join("data")), ..Site::loopback()? };
-        if !site.behind_false_clock(&facts.its_day()?) {
+        let clock_offset = facts.its_day()?;
+        if !site.behind_false_clock(&FalseClock::By(clock_offset)) {
             return not_exercised("libfaketime is missing");
         }
         let mut cluster = Cluster::asleep(site).await?;
@@ -65,6 +66,7 @@ async fn a_released_data_folder_opens_whole_and_its_level_rises() -> Result<()> 
         facts.has_everything(cluster.node(0)?, &at, true).await.context(release)?;
         facts.serves(&at).await.context(release)?;
         facts.serves_what_ends(&at).await.context(release)?;
+        facts.has_what_0_3_added(cluster.node(0)?, &at, clock_offset).await.context(release)?;
         rises(cluster.node(0)?, &copy.path().join("backups")).await.context(release)?;
         applies_its_export(cluster.node(0)?, &facts.text("/realm")?, &copy.path().join("realm.yaml"))
             .context(release)?;
@@ -88,7 +90,8 @@ async fn a_released_backup_comes_back_whole_once_its_end_dates_are_put_back() ->
         unpack(release, "backup.tar.gz", copy.path())?;
         let facts = Facts::of(release)?;
         let mut site = Site { data: Some(copy.path().join("data")), ..Site::loopback()? };
-        if !site.behind_false_clock(&facts.its_day()?) {
+        let clock_offset = facts.its_day()?;
+        if !site.behind_false_clock(&FalseClock::By(clock_offset)) {
             return not_exercised("libfaketime is missing");
         }
         let mut cluster = Cluster::asleep(site).await?;
@@ -111,6 +114,7 @@ async fn a_released_backup_comes_back_whole_once_its_end_dates_are_put_back() ->
         facts.has_everything(node, &at, true).await.context(release)?;
         facts.serves(&at).await.context(release)?;
         facts.serves_what_ends(&at).await.context(release)?;
+        facts.has_what_0_3_added(node, &at, clock_offset).await.context(release)?;
         cluster.finish().await?;
     }
     Ok(())

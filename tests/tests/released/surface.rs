@@ -7,9 +7,9 @@ use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
 use woad_tests::Cluster;
 
-use crate::document::paths;
+use crate::document::{paths, schemas};
 use crate::holds::holds;
-use crate::{RELEASES, folder, printed, text};
+use crate::{RELEASES, SINCE_0_3, folder, printed, text};
 
 /// What is another on purpose, since it was wrong: the release's file, as `154930f/surface/operators-openapi.json`, the text
 /// that stands there, and what should have stood there.
@@ -31,7 +31,7 @@ const CORRECTED: [(&str, &str, &str); 2] = [
 /// `woadctl` commands, each followed by its options.
 #[test]
 fn commands_and_options_are_there() -> Result<()> {
-    // Most commands are in both releases.
+    // Most commands are in every release.
     let mut helps: BTreeMap<String, String> = BTreeMap::new();
     for release in RELEASES {
         let listed = text(release, "surface/woadctl.txt")?;
@@ -135,7 +135,11 @@ async fn openapi_documents_hold_what_they_held() -> Result<()> {
                 "/v1/openapi.json" => node.admin.show(path).await?,
                 _ => node.https.get(path).await?.expect(200)?.json()?,
             };
-            holds(&paths(&now)?, &paths(&corrected(release, file)?)?, path).context(release)?;
+            let then = corrected(release, file)?;
+            holds(&paths(&now)?, &paths(&then)?, path).context(release)?;
+            if SINCE_0_3.contains(&release) {
+                holds(&schemas(&now)?, &schemas(&then)?, &format!("{path}/components/schemas")).context(release)?;
+            }
         }
     }
     cluster.finish().await

@@ -41,7 +41,7 @@ pub struct SamlSettings {
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub(crate) struct SamlEntity {
     #[prost(string, tag = "1")]
-    client: String,
+    pub(crate) client: String,
 }
 
 /// These by realm and the SHA-256 of the entity id.

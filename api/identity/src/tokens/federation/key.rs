@@ -17,7 +17,7 @@ use crate::tables;
 pub(crate) struct FederationKey {
     /// In PKCS 8, sealed.
     #[prost(bytes = "vec", tag = "1")]
-    sealed: Vec<u8>,
+    pub(crate) sealed: Vec<u8>,
 }
 
 /// These by realm.

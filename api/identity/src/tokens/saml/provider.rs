@@ -15,7 +15,7 @@ use crate::tables;
 pub(crate) struct SamlKey {
     /// Both in PEM, sealed.
     #[prost(bytes = "vec", tag = "1")]
-    sealed: Vec<u8>,
+    pub(crate) sealed: Vec<u8>,
 }
 
 /// These by realm.
