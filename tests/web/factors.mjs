@@ -1,28 +1,14 @@
 // Somebody adds an app and a passkey, signs in with each at other nodes, loses both, and comes back by a recovery code.
 // The passkey is Chromium's virtual authenticator.
 
-import { createHmac } from 'node:crypto';
-
+import { code, virtualAuthenticator } from './authenticators.mjs';
 import { asked, done, ensure, turn } from './conversation.mjs';
 import { keyboard } from './keyboard.mjs';
 import { closed, look as lookAt, person } from './looking.mjs';
 
-/** What an app with this key shows so many steps from now. */
-function code(key, steps) {
-  const bits = [...key.replaceAll(' ', '')].map((c) => 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567'.indexOf(c).toString(2).padStart(5, '0'));
-  const seed = Buffer.from(bits.join('').match(/.{8}/g).map((byte) => parseInt(byte, 2)));
-  const step = Buffer.alloc(8);
-  step.writeBigUInt64BE(BigInt(Math.floor(Date.now() / 30000) + steps));
-  const tag = createHmac('sha1', seed).update(step).digest();
-  return String((tag.readUInt32BE(tag[19] & 15) & 0x7fffffff) % 1e6).padStart(6, '0');
-}
-
 const page = await person();
 const keys = keyboard(page);
-const devices = await page.context().newCDPSession(page);
-await devices.send('WebAuthn.enable');
-const options = { protocol: 'ctap2', transport: 'internal', hasResidentKey: true, hasUserVerification: true, isUserVerified: true };
-const { authenticatorId } = await devices.send('WebAuthn.addVirtualAuthenticator', { options });
+const { devices, authenticatorId } = await virtualAuthenticator(page);
 
 /** Looks at the page, and goes on at another node. */
 async function look(name) {

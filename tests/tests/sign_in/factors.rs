@@ -19,7 +19,7 @@ fn claims(token: &str) -> Result<Value> {
     Ok(serde_json::from_slice(&BASE64_URL_SAFE_NO_PAD.decode(token.split('.').nth(1).context("no JWT")?)?)?)
 }
 
-fn woadctl(node: &Node, words: &[&str]) -> Result<String> {
+pub(crate) fn woadctl(node: &Node, words: &[&str]) -> Result<String> {
     let (program, socket) = (program("woadctl")?, node.data().join("woad.sock"));
     tools::run(&program.to_string_lossy(), &[&["--socket", &socket.to_string_lossy()], words].concat())
 }

@@ -9,6 +9,7 @@ mod chromium;
 mod console;
 mod dev;
 mod factors;
+mod factors_with_history;
 mod gallery;
 mod joining;
 mod jupyterhub;

@@ -1,0 +1,74 @@
+//! Users whose password was set by link or changed, who were suspended, or who were restored from a backup add second factors.
+
+use std::fs;
+use std::io::Write as _;
+use std::os::unix::fs::OpenOptionsExt as _;
+use std::path::Path;
+use std::time::Duration;
+
+use anyhow::{Context as _, Result, ensure};
+use serde_json::{Value, json};
+use tempfile::TempDir;
+use woad_tests::{Cluster, Foreign, PASSWORD, Person, Setup, node_modules, not_exercised};
+
+use crate::chromium;
+use crate::factors::woadctl;
+
+const PATIENCE: Duration = Duration::from_secs(110);
+const NEW_PASSWORD: &str = "eleven otters cross the weir";
+
+/// Backs up the only node, deletes its data, and restores it.
+async fn restore(cluster: &mut Cluster, folder: &Path) -> Result<()> {
+    let [backups, bundle, new_bundle] =
+        ["backups", "bundle", "new-bundle"].map(|name| folder.join(name).display().to_string());
+    woadctl(cluster.node(0)?, &["backup", "create", "--to", &backups, "--new"])?;
+    fs::File::options().create_new(true).write(true).mode(0o600).open(&bundle)?.write_all(cluster.bundle.as_bytes())?;
+    let node = cluster.node_mut(0)?;
+    node.terminate().await?;
+    fs::remove_dir_all(node.data())?;
+    let restored =
+        node.run(&["restore", "--yes", "--from", &backups, "--bundle", &bundle, "--new-bundle", &new_bundle])?;
+    ensure!(restored.status.success(), "{}", String::from_utf8_lossy(&restored.stderr));
+    node.start(None)?;
+    node.ready().await.map(drop)
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn users_with_a_history_add_an_app_and_a_passkey_with_chromium() -> Result<()> {
+    let (Some(modules), Some(chromium)) = (node_modules(), chromium::program()) else {
+        return not_exercised("Chromium or the packages of tests/web are not installed");
+    };
+    let mut cluster = Cluster::start(Setup { nodes: 1, ..Setup::default() }).await?;
+    let gate = cluster.gate().await?;
+    let realm = cluster.realm_behind(&gate, 0, json!({})).await?;
+    let add_factors = async |password: &str, users: Value| {
+        let asked = json!({ "chromium": chromium, "issuer": realm.issuer, "password": password, "users": users });
+        Foreign::node(&modules, "factors_with_history.mjs").converse(&asked, &gate, PATIENCE).await
+    };
+
+    let node = cluster.node(0)?;
+    let created = woadctl(node, &["admin", "create", "--realm", &realm.id, "--user-name", "first"])?;
+    let link = created.split_whitespace().find(|word| word.contains("/link/")).context("no link")?;
+    for name in ["changed", "suspended", "restored"] {
+        Person::create(&node.admin, &realm, name).await?;
+    }
+    let users = json!([{ "name": "first", "link": link, "administrator": true }, { "name": "changed", "old_password": PASSWORD }]);
+    add_factors(NEW_PASSWORD, users).await?;
+    for order in ["suspend", "restore"] {
+        node.admin.order(&format!("/v1/realms/{}/users/name:suspended/{order}", realm.id)).await?.expect(200)?;
+    }
+    add_factors(PASSWORD, json!([{ "name": "suspended" }])).await?;
+
+    let folder = TempDir::with_prefix("woad-history-")?;
+    restore(&mut cluster, folder.path()).await?;
+    add_factors(PASSWORD, json!([{ "name": "restored" }])).await?;
+
+    let node = cluster.node(0)?;
+    for name in ["first", "changed", "suspended", "restored"] {
+        let listed = woadctl(node, &["user", "factors", &realm.id, name])?;
+        ensure!(listed.contains("Laptop") && listed.contains("10 recovery codes left"), "{name}: {listed}");
+    }
+    let shown = node.admin.show(&format!("/v1/realms/{}", realm.id)).await?;
+    ensure!(shown["settings"]["second_factor_for"] == "administrators", "{shown}");
+    cluster.finish().await
+}
