@@ -57,6 +57,13 @@ impl<'a> Browser<'a> {
         Err(self.wrong(format!("no end after {STEPS} pages: {}", self.seen.join(", "))))
     }
 
+    /// Opens a page, which must be shown without a redirect or an error.
+    pub(super) async fn open(&mut self, url: &Url) -> Result<(), Fault> {
+        self.seen.push(format!("GET {}", url.path()));
+        let (status, ..) = self.send(url, None).await?;
+        if status == StatusCode::OK { Ok(()) } else { Err(self.wrong(format!("{status} at {}", url.path()))) }
+    }
+
     fn filled(&self, fields: Vec<(String, String)>) -> Vec<(String, String)> {
         let fields = fields.into_iter().filter(|(name, _)| name != REFUSES);
         let value = |name: &str, value: String| match name {

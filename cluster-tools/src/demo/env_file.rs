@@ -8,7 +8,7 @@ use woad_wire::ShellVariable;
 
 use super::fault::Fault;
 use super::grid::{HOST, VO};
-use super::stay::sign_in_url;
+use super::stay::{console_url, sign_in_url};
 use super::steps::Story;
 use super::world::World;
 use crate::private_file;
@@ -63,7 +63,7 @@ pub(super) fn write(path: &Path, world: &World, story: &Story) -> Result<(), Fau
     }
     let (ca, bundle, folder) = (world.ca(), world.bundle(), world.path());
     let (voms_port, sign_in) = (world.grid.port.to_string(), sign_in_url(world));
-    let texts: [(ShellVariable, &str); 16] = [
+    let texts: [(ShellVariable, &str); 19] = [
         (ShellVariable::Authority, &ca.to_string_lossy()),
         (ShellVariable::Realm, &credentials.realm),
         (ShellVariable::ClientId, &credentials.client),
@@ -74,6 +74,9 @@ pub(super) fn write(path: &Path, world: &World, story: &Story) -> Result<(), Fau
         (ShellVariable::TestUser, &loaded.alice.name),
         (ShellVariable::TestPassword, &loaded.alice.password),
         (ShellVariable::SignInUrl, &sign_in),
+        (ShellVariable::AdminUser, &loaded.administrator.name),
+        (ShellVariable::AdminPassword, &loaded.administrator.password),
+        (ShellVariable::ConsoleUrl, &console_url(world)),
         (ShellVariable::Bundle, &bundle.to_string_lossy()),
         (ShellVariable::Folder, &folder.to_string_lossy()),
         (ShellVariable::VomsHost, HOST),

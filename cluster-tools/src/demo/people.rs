@@ -5,7 +5,7 @@ use uuid::Uuid;
 
 use crate::transfer::{Kind, Line};
 
-/// People, the two who can sign in among them.
+/// People, the three who can sign in among them.
 pub(super) const PEOPLE: usize = 1_000;
 /// Groups at the top of the tree.
 const TOP: [&str; 5] = ["atlas", "belle", "cms", "dune", "lhcb"];
@@ -35,6 +35,8 @@ impl Person {
 
 /// Everybody, and what brings them into a realm.
 pub(super) struct People {
+    /// The realm's administrator.
+    pub(super) administrator: Person,
     /// Stays, for whoever tries the demo.
     pub(super) alice: Person,
     /// Is suspended in the course of the story.
@@ -51,9 +53,9 @@ fn record(value: Value) -> Map<String, Value> {
 }
 
 impl People {
-    /// Makes them up. Only the two who sign in have passwords: hashing a thousand takes a while.
+    /// Makes them up. Only the three who sign in have passwords: hashing a thousand takes a while.
     pub(super) fn new() -> Self {
-        let (alice, bob) = (Person::new("alice"), Person::new("bob"));
+        let [alice, bob, administrator] = ["alice", "bob", "admin"].map(Person::new);
         let mut records = Vec::new();
         let mut leaves = Vec::new();
         for top in TOP {
@@ -74,6 +76,7 @@ impl People {
             let test = match number {
                 0 => Some(&alice),
                 1 => Some(&bob),
+                2 => Some(&administrator),
                 _ => None,
             };
             let name = test.map_or_else(|| format!("person{number:04}"), |person| person.name.clone());
@@ -85,11 +88,14 @@ impl People {
             if let Some(person) = test {
                 user.insert("password".to_owned(), person.password.as_str().into());
             }
+            if name == administrator.name {
+                user.insert("administrator".to_owned(), true.into());
+            }
             records.push((Kind::User, user));
             records.push((Kind::Membership, record(json!({ "user": name, "group": group }))));
         }
         let lines = (1..).zip(records).map(|(number, (kind, record))| Line::new(number, kind, record)).collect();
-        Self { alice, bob, lines }
+        Self { administrator, alice, bob, lines }
     }
 }
 
@@ -100,13 +106,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_thousand_people_have_different_names_and_two_can_sign_in() {
+    fn a_thousand_people_have_different_names_and_three_can_sign_in() {
         let people = People::new();
         let of = |kind| people.lines.iter().filter(move |line| line.kind == kind);
         let names: BTreeSet<String> = of(Kind::User).map(|line| line.text("user_name")).collect();
         assert_eq!((names.len(), of(Kind::Group).count(), GROUPS), (PEOPLE, 50, 50));
         assert_eq!(of(Kind::Membership).count(), PEOPLE);
-        assert_eq!(of(Kind::User).filter(|line| line.record().contains_key("password")).count(), 2);
+        assert_eq!(of(Kind::User).filter(|line| line.record().contains_key("password")).count(), 3);
         assert_ne!(people.alice.password, people.bob.password);
     }
 }

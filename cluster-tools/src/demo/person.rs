@@ -84,6 +84,22 @@ pub(super) async fn account(site: &Site, person: &Person) -> Result<Timed<Vec<St
     Ok(Timed { value: browser.seen, took: started.elapsed() })
 }
 
+/// Signs an administrator in, and opens the admin console. Returns the paths on the way.
+pub(super) async fn console(site: &Site, administrator: &Person) -> Result<Timed<Vec<String>>, Fault> {
+    let started = Instant::now();
+    let url = console_url(site);
+    let from = Url::parse(&url).map_err(|_| Fault::NotHeld(format!("{url} is no URL")))?;
+    let mut browser = Browser::new(site, administrator);
+    let back = browser.until(from, &url).await?;
+    browser.open(&back).await?;
+    Ok(Timed { value: browser.seen, took: started.elapsed() })
+}
+
+/// The admin console's first page at a node.
+pub(super) fn console_url(site: &Site) -> String {
+    format!("{}/overview", site.url)
+}
+
 /// What a token endpoint answers.
 async fn token(site: &Site, form: &[(&str, &str)]) -> Result<(StatusCode, Value), Fault> {
     const PATH: &str = "/token";

@@ -10,6 +10,7 @@ use tokio::sync::mpsc;
 use super::fault::Fault;
 use super::grid::{HOST, VO};
 use super::grid_client::{self, DEBIANS};
+use super::person;
 use super::processes::last_lines;
 use super::report::Report;
 use super::site::Site;
@@ -23,6 +24,11 @@ const LOOK: Duration = Duration::from_millis(250);
 /// its warning.
 pub(super) fn sign_in_url(world: &World) -> String {
     world.sites.first().map(|site| format!("{}/account", site.url)).unwrap_or_default()
+}
+
+/// The URL of the admin console.
+pub(super) fn console_url(world: &World) -> String {
+    world.sites.first().map(|site| person::console_url(site)).unwrap_or_default()
 }
 
 /// The node to kill: the one that leads, unless it is the first, which the page and the commands speak to.
@@ -50,22 +56,28 @@ fn proxy(world: &World) -> String {
 
 /// Prints what to try.
 pub(super) async fn guide(world: &World, story: &Story, env_file: &Path, report: &Report) {
-    let alice = &story.loaded.alice;
+    let (administrator, alice) = (&story.loaded.administrator, &story.loaded.alice);
     report.say(&format!(
         "
-The cluster runs on. Four things to try:
+The cluster runs on. Five things to try:
 
-1. Sign in as {} with the password {}
+1. Open the admin console, and sign in as {} with the password {}
        {}
-   The browser will warn you: the demo's certificates come from an authority of its own.
+   The browser will warn you: the demo has its own certificate authority.
 
-2. In another terminal, ask the cluster how it is:
+2. In a private window, sign in as the member {} with the password {}
+       {}
+
+3. In another terminal, ask the cluster how it is:
        . {}
        woadctl cluster status
 
-3. Get a proxy for grid sites, as {}:
+4. Get a proxy for grid sites, as {}:
        . {}
        {}",
+        administrator.name,
+        administrator.password,
+        console_url(world),
         alice.name,
         alice.password,
         sign_in_url(world),
@@ -80,7 +92,7 @@ The cluster runs on. Four things to try:
         let (which, then) = if leads { (", which leads", " Another one leads now.") } else { ("", "") };
         report.say(&format!(
             "
-4. Kill node {}{which}, and ask again:
+5. Kill node {}{which}, and ask again:
        kill -9 {pid}
        woadctl cluster status
    Reload the page, too: you are still signed in.{then}",

@@ -28,13 +28,15 @@ pub(in crate::demo) struct Loaded {
     pub(in crate::demo) application: String,
     /// The access token of a client that administers the realm.
     pub(in crate::demo) admin_token: String,
+    /// The user who administers the realm.
+    pub(in crate::demo) administrator: Person,
     pub(in crate::demo) alice: Person,
     pub(in crate::demo) bob: Person,
 }
 
 pub(super) async fn run(world: &World, credentials: &Credentials, report: &Report) -> Result<Loaded, Fault> {
     let roles = world.roles().await?;
-    let People { alice, bob, lines } = People::new();
+    let People { administrator, alice, bob, lines } = People::new();
     let started = Instant::now();
     load(&roles.second, credentials, lines, report).await?;
     read_back(&roles.first, credentials, report).await?;
@@ -67,7 +69,7 @@ pub(super) async fn run(world: &World, credentials: &Credentials, report: &Repor
         return Err(Fault::NotHeld(format!("by SCIM there are {} people", counted.value)));
     }
     report.exchange(&roles.leader, scim::WHAT, &format!("{} people, by that token", counted.value), counted.took);
-    Ok(Loaded { application, admin_token: token.value.token, alice, bob })
+    Ok(Loaded { application, admin_token: token.value.token, administrator, alice, bob })
 }
 
 async fn load(

@@ -161,6 +161,9 @@ async fn sign_in(world: &World, loaded: &Loaded, report: &Report) -> Result<(), 
         return Err(Fault::NotHeld(format!("node {} takes {} for somebody else", site.number, alice.name)));
     }
     report.exchange(site, "GET /userinfo", &alice.name, who.took);
+    let console = person::console(other, &loaded.administrator).await?;
+    let opened = format!("{} opens the admin console", loaded.administrator.name);
+    report.exchange(other, &console.value.join(", "), &opened, console.took);
     // This token is from before the loss, too.
     let counted = scim::people(other, &loaded.admin_token).await?;
     if counted.value != PEOPLE {
