@@ -1,6 +1,6 @@
 //! The places of a kind of listener.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
@@ -11,6 +11,12 @@ use tokio::sync::Notify;
 use crate::ledger::{Doing, Ledger};
 use crate::metrics::DoorMetrics;
 use crate::source::{Network, Source};
+
+/// Replaced connections that may still be open when a listener accepts the next one. Each closes when its task next runs, and on
+/// a busy machine a listener that did not wait for that could open hundreds beyond its caps.
+pub const MAX_CLOSING: usize = 16;
+/// The longest wait for replaced connections to close, so that nothing that keeps one open can stop a listener.
+const CLOSING_WAIT: Duration = Duration::from_secs(1);
 
 /// How many connections there may be.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,19 +54,42 @@ pub struct Door {
     exempt: Box<[Network]>,
     metrics: DoorMetrics,
     inside: Mutex<(Ledger, BTreeMap<u64, Arc<Notify>>)>,
+    /// The connections that were replaced and are still open.
+    closing: Mutex<BTreeSet<u64>>,
+    closed: Notify,
 }
 
 impl Door {
     /// A door; addresses in `exempt` have no cap of their own.
     #[must_use]
     pub fn new(caps: Caps, exempt: impl Into<Box<[Network]>>, metrics: DoorMetrics) -> Arc<Self> {
-        Arc::new(Self { caps, exempt: exempt.into(), metrics, inside: Mutex::default() })
+        let (inside, closing) = Default::default();
+        Arc::new(Self { caps, exempt: exempt.into(), metrics, inside, closing, closed: Notify::new() })
     }
 
     /// Its counters.
     #[must_use]
     pub const fn metrics(&self) -> &DoorMetrics {
         &self.metrics
+    }
+
+    /// Runs `accept` once fewer than [`MAX_CLOSING`] replaced connections are still open. Meanwhile new connections wait in the
+    /// kernel's backlog, where they cost no file descriptor. Cancel-safe if `accept` is.
+    pub async fn accept<T>(&self, accept: impl Future<Output = T>) -> T {
+        let is_crowded = || self.closing.lock().len() >= MAX_CLOSING;
+        if is_crowded() {
+            let drained = async {
+                loop {
+                    let closed = self.closed.notified();
+                    if !is_crowded() {
+                        return;
+                    }
+                    closed.await;
+                }
+            };
+            let _ = tokio::time::timeout(CLOSING_WAIT, drained).await;
+        }
+        accept.await
     }
 
     /// A place for a connection.
@@ -87,6 +116,7 @@ impl Door {
             let reason = if doing == Doing::Fresh { "fresh" } else { "idle" };
             self.metrics.closed.with_label_values(&[reason]).inc();
             if let Some(handle) = handles.remove(&gone) {
+                self.closing.lock().insert(gone);
                 handle.notify_one();
             }
         }
@@ -107,6 +137,14 @@ impl Door {
         inside.0.leave(id);
         drop(inside);
         self.metrics.open.dec();
+        self.stop_awaiting(id);
+    }
+
+    /// Stops waiting for a connection to close, if it was replaced.
+    fn stop_awaiting(&self, id: u64) {
+        if self.closing.lock().remove(&id) {
+            self.closed.notify_waiters();
+        }
     }
 }
 
@@ -157,6 +195,9 @@ impl Place {
         let mut inside = self.door.inside.lock();
         inside.0.prove(self.source);
         inside.0.does(self.id, Doing::Busy);
+        drop(inside);
+        // It may have been replaced in the last instant of its handshake, and then stays all the same.
+        self.door.stop_awaiting(self.id);
     }
 
     /// It was let in, but has proved nothing: it may go for others when idle.
@@ -282,6 +323,19 @@ mod tests {
         let more: Vec<Place> = (1..8).map(|last| door.enter(from(last)).unwrap()).collect();
         assert!(!goes(&again).await, "strangers go for strangers");
         drop((strangers, more));
+    }
+
+    #[tokio::test]
+    async fn nothing_is_accepted_while_many_replaced_connections_are_still_open() {
+        let door = door(100, 100, 4);
+        let mut places: Vec<Place> = (0..4 + MAX_CLOSING).map(|_| door.enter(from(1)).unwrap()).collect();
+        let mut accepted = std::pin::pin!(door.accept(async {}));
+        let mut context = std::task::Context::from_waker(std::task::Waker::noop());
+        assert!(accepted.as_mut().poll(&mut context).is_pending());
+        drop(places.pop());
+        assert!(accepted.as_mut().poll(&mut context).is_pending(), "that one was not replaced");
+        drop(places.remove(0));
+        assert!(accepted.as_mut().poll(&mut context).is_ready());
     }
 
     #[tokio::test]

@@ -11,7 +11,7 @@ mod rates;
 mod source;
 mod throttle;
 
-pub use door::{Caps, Door, Place, Refusal, RequestUnderWay};
+pub use door::{Caps, Door, MAX_CLOSING, Place, Refusal, RequestUnderWay};
 pub use metrics::DoorMetrics;
 pub use rates::{MAX_RATED, RateKey, Rates};
 pub use source::{Network, Source};

@@ -55,7 +55,7 @@ impl Listener {
             let accepted = tokio::select! {
                 biased;
                 () = stop.cancelled() => break,
-                accepted = self.socket.accept() => accepted,
+                accepted = self.door.accept(self.socket.accept()) => accepted,
                 Some(_) = tasks.join_next(), if !tasks.is_empty() => continue,
             };
             match accepted {

@@ -91,7 +91,7 @@ pub(super) async fn accept(
     loop {
         let accepted = tokio::select! {
             () = stop.cancelled() => return,
-            accepted = listener.accept() => accepted,
+            accepted = doors.members.accept(listener.accept()) => accepted,
         };
         match accepted {
             Ok((stream, from)) => match doors.members.enter(Some(from.ip())) {

@@ -13,6 +13,8 @@ const CONNECTIONS: usize = 5_000;
 /// The defaults of `limits.connections_per_source` and `limits.connections`.
 const PER_SOURCE: f64 = 1024.0;
 const TOTAL: f64 = 4096.0;
+/// What may be open at a peer port at any instant: 64 handshakes, 16 replaced ones that are closing, and the members' own.
+const AT_PEER_PORT: f64 = 128.0;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn five_thousand_idle_connections_keep_nobody_out_of_https() -> Result<()> {
@@ -51,7 +53,7 @@ async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() ->
     let term = counted(&world.cluster.nodes[leader], "woad_raft_term", &[]).await?;
     let writers = Writers::start(&world.cluster.nodes, &world.realm, &world.client, 1);
 
-    let held: Vec<_> = {
+    let flood = async {
         let mut all = Vec::new();
         for node in &world.cluster.nodes {
             let to = node.peer_address;
@@ -59,15 +61,31 @@ async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() ->
                 hold(CONNECTIONS / 3, |number| address(u8::try_from(number % 100).unwrap_or_default()), to).await?,
             );
         }
-        all
+        anyhow::Ok(all)
     };
-    for node in &world.cluster.nodes {
-        let open = counted(node, "woad_connections_open", &[("listener", "peer")]).await?;
-        println!("node {}: {open} connections at its peer port", node.place + 1);
-        ensure!(open <= 128.0, "{open}");
-    }
-    let before = writers.count();
-    ensure!(before > 0, "nothing was written under the flood");
+    // The limit holds at every instant, so it is checked throughout the flood and once more after it.
+    let within_limit = async || {
+        for node in &world.cluster.nodes {
+            let open = counted(node, "woad_connections_open", &[("listener", "peer")]).await?;
+            ensure!(open <= AT_PEER_PORT, "node {}: {open} connections at its peer port", node.place + 1);
+        }
+        Ok(())
+    };
+    let watch = async {
+        loop {
+            if let Err(error) = within_limit().await {
+                return error;
+            }
+            tokio::time::sleep(std::time::Duration::from_millis(20)).await;
+        }
+    };
+    let held = tokio::select! {
+        held = flood => held?,
+        error = watch => return Err(error),
+    };
+    within_limit().await?;
+    let written = async || Some(writers.count()).filter(|count| *count > 0);
+    let before = eventually("a write succeeds under the flood", PATIENCE, written).await?.0;
 
     // And while it goes on, a member comes back: its connections get through.
     let stop = Arc::new(AtomicBool::new(false));
@@ -99,6 +117,7 @@ async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() ->
     world.cluster.node_mut(back)?.start(None)?;
     let took = world.cluster.node_mut(back)?.ready().await?;
     println!("a member is back after {took:?} while {} connections were made", made.load(Ordering::Relaxed));
+    eventually("writes continue", PATIENCE, async || (writers.count() > before).then_some(())).await?;
     stop.store(true, Ordering::Relaxed);
     for flood in floods {
         flood.await?;
@@ -106,7 +125,6 @@ async fn five_thousand_idle_connections_at_every_peer_port_leave_raft_alone() ->
     drop(held);
     let written = writers.stop().await.at.len();
     println!("{written} writes, {before} of them before the member left");
-    ensure!(written > before, "nothing was written since");
     let now = counted(&world.cluster.nodes[leader], "woad_raft_term", &[]).await?;
     ensure!(now.total_cmp(&term).is_eq(), "the flood made an election: term {term} to {now}");
     world.finish().await

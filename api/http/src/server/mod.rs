@@ -83,7 +83,7 @@ pub async fn serve(
         let accepted = tokio::select! {
             biased;
             () = &mut shutdown => break,
-            accepted = socket.accept() => accepted,
+            accepted = server.limits.door.accept(socket.accept()) => accepted,
             Some(_) = server.tasks.join_next(), if !server.tasks.is_empty() => continue,
         };
         match accepted {
