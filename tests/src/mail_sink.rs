@@ -8,6 +8,7 @@ use std::time::Duration;
 use anyhow::Result;
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
 use tokio::net::{TcpListener, TcpStream};
+use tokio::sync::watch;
 
 /// A mail that arrived.
 #[derive(Clone, Debug, Default)]
@@ -68,6 +69,8 @@ pub struct MailSink {
     kept: Arc<Mutex<Vec<ReceivedMail>>>,
     /// Mails that are there, and about which the sender was told nothing yet.
     unanswered: Arc<AtomicUsize>,
+    /// Whether responses are held back.
+    held: watch::Sender<bool>,
 }
 
 impl MailSink {
@@ -77,12 +80,13 @@ impl MailSink {
     /// When the address is taken.
     pub async fn start(at: SocketAddr, pause: Duration) -> Result<Self> {
         let listener = TcpListener::bind(at).await?;
-        let sink = Self { kept: Arc::default(), unanswered: Arc::default() };
+        let sink = Self { kept: Arc::default(), unanswered: Arc::default(), held: watch::Sender::new(false) };
+        let held = sink.held.subscribe();
         let (kept, unanswered) = (Arc::clone(&sink.kept), Arc::clone(&sink.unanswered));
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
                 // Whoever hangs up has said all.
-                tokio::spawn(serve(stream, pause, Arc::clone(&kept), Arc::clone(&unanswered)));
+                tokio::spawn(serve(stream, pause, Arc::clone(&kept), Arc::clone(&unanswered), held.clone()));
             }
         });
         Ok(sink)
@@ -101,6 +105,11 @@ impl MailSink {
         self.kept.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
+    /// While this is on, no sender learns that its email has arrived.
+    pub fn hold_responses(&self, on: bool) {
+        self.held.send_replace(on);
+    }
+
     /// How many mails it has whose senders don't know that yet.
     #[must_use]
     pub fn unanswered(&self) -> usize {
@@ -113,6 +122,7 @@ async fn serve(
     pause: Duration,
     kept: Arc<Mutex<Vec<ReceivedMail>>>,
     unanswered: Arc<AtomicUsize>,
+    mut held: watch::Receiver<bool>,
 ) -> Result<()> {
     let mut stream = BufReader::new(stream);
     stream.write_all(b"220 sink\r\n").await?;
@@ -131,6 +141,7 @@ async fn serve(
             in_mail = false;
             unanswered.fetch_add(1, Ordering::SeqCst);
             tokio::time::sleep(pause).await;
+            held.wait_for(|held| !held).await.map(drop)?;
             unanswered.fetch_sub(1, Ordering::SeqCst);
             stream.write_all(b"250 kept\r\n").await?;
         } else {

@@ -18,6 +18,8 @@ mod world;
 
 mod files;
 mod lives;
+#[path = "../../../tests/src/ports.rs"]
+mod ports;
 mod power;
 mod sentinel;
 mod tables;

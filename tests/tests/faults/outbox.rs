@@ -80,6 +80,9 @@ async fn messages_outlive_their_senders() -> Result<()> {
     let hook = Hook::start(hook_at, &authority, folder.path(), SLOW).await?;
     for round in 0..kills {
         let leader = cluster.leader(&[0, 1, 2]).await?;
+        eventually("the last round's emails are answered", LIMIT, async || (sink.unanswered() == 0).then_some(()))
+            .await?;
+        sink.hold_responses(true);
         write(&cluster, (leader + round) % 3, &hook_url).await?;
         eventually("a mail is there whose sender does not know it", LIMIT, async || {
             (sink.unanswered() > 0).then_some(())
@@ -87,6 +90,7 @@ async fn messages_outlive_their_senders() -> Result<()> {
         .await?;
         let node = cluster.node_mut(leader)?;
         node.kill().await?;
+        sink.hold_responses(false);
         node.start(None)?;
         node.ready().await?;
     }

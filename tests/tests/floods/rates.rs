@@ -28,8 +28,11 @@ async fn what_a_client_asked_for_at_one_node_counts_at_all() -> Result<()> {
     let (refused, _) = eventually("the client has had its share", HEARD, over).await?;
     let after: u64 = refused.header("retry-after").parse()?;
     ensure!((1..=120).contains(&after), "Retry-After: {after}");
-    let elsewhere =
-        async || (nodes[1].https.ask_token(&busy, "storage.read:/").await.ok()?.status == 429).then_some(());
+    // Slowly enough that these requests alone stay below the limit: only the first node's count can exceed it.
+    let elsewhere = async || {
+        tokio::time::sleep(Duration::from_millis(600)).await;
+        (nodes[1].https.ask_token(&busy, "storage.read:/").await.ok()?.status == 429).then_some(())
+    };
     eventually("the other node knows of it", HEARD, elsewhere).await?;
     for node in &nodes[..2] {
         ensure!(

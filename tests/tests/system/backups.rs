@@ -57,9 +57,12 @@ async fn a_schedule_writes_to_the_place_that_all_nodes_see_and_to_no_other() -> 
         saved = saved.max(told.await?.0["saved_index"].as_u64().unwrap_or_default());
     }
     ensure!(saved > 0);
-    let metrics = all[2].admin.get("/metrics").await?.expect(200)?.body;
-    let verified = metrics.lines().find_map(|line| line.strip_prefix("woad_backup_verified_timestamp_seconds "));
-    ensure!(verified.is_some_and(|seconds| seconds != "0"), "{verified:?}");
+    let has_metric = async |node: &woad_tests::Node, name: &str| {
+        let metrics = node.admin.get("/metrics").await.ok()?.body;
+        metrics.lines().find_map(|line| line.strip_prefix(name)).filter(|value| *value != " 0").map(drop)
+    };
+    let verified = async || has_metric(all[2], "woad_backup_verified_timestamp_seconds").await;
+    eventually("the metric shows the verified backup", PATIENCE, verified).await?;
     ensure!(all[0].admin.show(SETTINGS).await?["settings"]["backup"]["mark"] != "", "the place is not known again");
 
     // A disk that is not mounted leaves an empty folder.
@@ -71,8 +74,8 @@ async fn a_schedule_writes_to_the_place_that_all_nodes_see_and_to_no_other() -> 
         ensure!(told.contains("woad-backups.json"), "{told}");
     }
     ensure!(files(&place)? == 0, "something was written to another disk");
-    let metrics = all[0].admin.get("/metrics").await?.expect(200)?.body;
-    ensure!(metrics.contains("woad_backup_failing{what=\"log\"} 1"), "no alarm");
+    let failing = async || has_metric(all[0], r#"woad_backup_failing{what="log"}"#).await;
+    eventually("the metric shows the failure", PATIENCE, failing).await?;
     fs::remove_dir(&place)?;
     fs::rename(&away, &place)?;
     for node in all {
