@@ -67,6 +67,11 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.job }} can't get rid of its mails: woadctl mail list tells why"}
+      - alert: WoadJobHeld
+        expr: max by (job, job_name) (woad_job_held_realms) > 0
+        for: 30m
+        labels: {severity: warning}
+        annotations: {summary: "The job {{ $labels.job_name }} of {{ $labels.job }} is held back because too many emails wait: woadctl mail list shows why"}
       - alert: WoadSignInsRefused
         expr: sum by (job) (rate(woad_sign_ins_total{outcome=~"refused|throttled"}[10m])) * 60 > 30
         for: 10m
@@ -110,8 +115,10 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.job }} refuses requests: too much {{ $labels.reason }}"}
       - alert: WoadErrors
+        # `woadctl upgrade run` polls the node that restarts, which answers 503 until it has started.
         expr: >-
-          sum by (job) (rate(woad_http_requests_total{code=~"5.."}[5m]))
+          sum by (job) (rate(woad_http_requests_total{code=~"5.."}[5m])
+          unless rate(woad_http_requests_total{code="503", route=~"/v1/cluster(/programs|/members/.+/restart)?"}[5m]))
           / sum by (job) (rate(woad_http_requests_total[5m])) > 0.01
         for: 5m
         labels: {severity: critical}

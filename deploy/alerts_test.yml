@@ -21,6 +21,21 @@ tests:
       - {alertname: WoadErrors, eval_time: 10m, exp_alerts: []}
       - {alertname: WoadBackupOld, eval_time: 10m, exp_alerts: []}
 
+  - name: polling a node that starts slowly is no error, other failures of the admin API are
+    interval: 30s
+    input_series:
+      - {series: 'woad_http_requests_total{job="upgraded",route="/v1/cluster",code="503"}', values: '0+60x4 240x20'}
+      - {series: 'woad_http_requests_total{job="broken",route="/v1/cluster",code="500"}', values: '0+60x4 240x20'}
+      - {series: 'woad_http_requests_total{job="unavailable",route="/v1/realms",code="503"}', values: '0+60x4 240x20'}
+    alert_rule_test:
+      - alertname: WoadErrors
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: broken}
+            exp_annotations: {summary: 100% of the requests to broken fail}
+          - exp_labels: {severity: critical, job: unavailable}
+            exp_annotations: {summary: 100% of the requests to unavailable fail}
+
   - name: two of three nodes are lost
     interval: 30s
     input_series:

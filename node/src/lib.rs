@@ -12,6 +12,7 @@ pub mod folder;
 pub mod foreign_callers;
 pub mod health;
 pub mod jobs;
+mod leadership;
 pub mod log;
 pub mod metrics;
 pub mod operations;

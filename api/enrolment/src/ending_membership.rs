@@ -123,7 +123,7 @@ fn ends_with(
 /// # Errors
 /// When storage fails.
 pub fn tell(tx: &mut Tx<'_>, realm: &Stored<Realms>, step: &Step, random: [u8; 10]) -> Result<TxDecision<bool>, Abort> {
-    if outbox::is_full(tx)? {
+    if outbox::rejects(tx, &outbox::Queue::emails(&realm.key), Letter::MembershipEnds.priority())? {
         return Ok(TxDecision::NoWrite(false));
     }
     let at = (realm.key.clone(), step.group);

@@ -49,7 +49,7 @@ pub fn ask(
     if !is_offered(&realm.row) {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
-    if outbox::is_full(tx)? {
+    if outbox::rejects(tx, &outbox::Queue::emails(&realm.key), Letter::ForgottenPassword.priority())? {
         return Ok(TxDecision::NoWrite(Err(TryLater)));
     }
     let login = text::trimmed(login);

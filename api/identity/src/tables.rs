@@ -169,6 +169,7 @@ tables! {
     186 APPLIED_ITEMS: crate::applied::AppliedItems => Nobody,
     // Their id, enciphered, for as long as a token of theirs may live.
     187 ERASED_SUBJECTS: token::ErasedSubjects => Stays,
+    195 QUEUE_LIMITS: outbox::QueueLimits => Nobody,
 }
 
 /// Indexes that came to tables with records.
@@ -179,6 +180,7 @@ pub fn late_indexes() -> Vec<Fillable> {
         Fillable::of::<user::UsersByFullName>(),
         Fillable::of::<consent::ConsentsByClient>(),
         Fillable::of::<client::ClientsWithHomePage>(),
+        Fillable::of::<outbox::MessagesByQueue>(),
     ]
 }
 
@@ -207,6 +209,7 @@ pub(crate) const EXCHANGED_BY_USER: IndexId = IndexId(141);
 pub(crate) const MESSAGES_BY_TURN: IndexId = IndexId(135);
 pub(crate) const UNSETTLED_BY_STATE: IndexId = IndexId(136);
 pub(crate) const MESSAGE_BY_TOPIC: IndexId = IndexId(137);
+pub(crate) const MESSAGES_BY_QUEUE: IndexId = IndexId(180);
 pub(crate) const REQUEST_BY_LINK: IndexId = IndexId(144);
 pub(crate) const REQUESTS_BY_STATUS: IndexId = IndexId(145);
 pub(crate) const REQUESTS_BY_ADDRESS: IndexId = IndexId(146);

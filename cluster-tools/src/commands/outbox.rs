@@ -110,6 +110,7 @@ fn whole(message: &Value) -> String {
         ("since", "since_ms"),
         ("to", "to"),
         ("about", "about"),
+        ("priority", "priority"),
         ("written", "created_ms"),
         ("next try", "next_ms"),
         ("tries", "attempts"),

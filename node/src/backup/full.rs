@@ -63,6 +63,7 @@ impl Work {
         self.make_room(&target, &keys).await;
         let begun_ms = wall_ms();
         let state = self.source.state(&Request::new("job:backup")).await?;
+        self.fence().await;
         let mut upload = Upload::begin(&target, &self.cluster).await?;
         let mut packed = copy::start(state, keys, place::recipients(&self.schedule));
         let manifest = match write_parts(&mut upload, &mut packed).await {
@@ -72,6 +73,8 @@ impl Work {
                 return Err(error);
             }
         };
+        // The manifest makes it a backup, and writing the parts may have taken minutes.
+        self.fence().await;
         let backup = upload.complete(manifest).await?;
         self.made(&backup, begun_ms);
         Ok(backup)
@@ -108,6 +111,7 @@ impl Work {
     async fn remove_old(&self, target: &Target, keys: &KeyRing, verified: Option<&str>) -> Result<(), Failure> {
         let keep_for_ms = self.schedule.keep_for_seconds.map(|seconds| seconds.saturating_mul(1000));
         let policy = Policy { keep: Some(self.schedule.keep), keep_for_ms };
+        self.fence().await;
         let pruned = prune(target, &self.cluster, policy, keys, verified).await?;
         for removed in &pruned.removed {
             tracing::info!(name = removed.name, why = removed.why, "an old backup was removed");

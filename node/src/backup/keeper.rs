@@ -14,6 +14,7 @@ use woad_identity::settings::{self, BackupSchedule, Drills};
 use super::BackupMetrics;
 use super::runner::Runner;
 use super::status::{Board, keep};
+use crate::leadership::Leadership;
 use crate::store::Member;
 
 /// Time between two looks at the settings and at who leads.
@@ -69,6 +70,7 @@ impl Drop for Keeper {
 
 impl Follow {
     async fn run(self) {
+        let leadership = Leadership::of(Arc::clone(&self.member));
         let mut runner: Option<Runner> = None;
         let mut asked = None::<Instant>;
         while tokio::time::timeout(LOOK, self.stop.cancelled()).await.is_err() {
@@ -80,9 +82,9 @@ impl Follow {
                 self.metrics.show(None);
                 continue;
             };
-            let status = self.member.control().status();
-            self.board.is_own.store(status.leader == Some(status.node), Ordering::Relaxed);
-            if status.leader != Some(status.node) {
+            let leads = leadership.is_held();
+            self.board.is_own.store(leads, Ordering::Relaxed);
+            if !leads {
                 runner = None;
                 if asked.is_none_or(|asked| asked.elapsed() >= ASK) {
                     asked = Some(Instant::now());
@@ -93,7 +95,7 @@ impl Follow {
                 drop(runner.take());
                 let (source, control) = (self.source.clone(), self.member.control());
                 let (store, board) = (self.store.clone(), Arc::clone(&self.board));
-                runner = Some(Runner::start(source, store, control, schedule.clone(), board));
+                runner = Some(Runner::start(source, store, control, leadership.clone(), schedule.clone(), board));
             }
             self.board.note_drills(&drills);
             let known = self.board.get();

@@ -11,16 +11,19 @@ use tokio::time::Instant;
 use tokio_util::sync::{CancellationToken, DropGuard};
 use woad_backup::{Backup, Target};
 use woad_identity::Caller;
-use woad_identity::settings::{BackupSchedule, note_mark};
+use woad_identity::settings::{self, BackupSchedule, note_mark};
 
 use super::agenda::Agenda;
 use super::copy::aside;
 use super::log_end::LogEnd;
 use super::place;
 use super::status::{Board, taken_over};
+use crate::leadership::Leadership;
 
 /// Longest time between two attempts to look at the place: until one succeeds, no log is saved either.
 const AGAIN: Duration = Duration::from_secs(30);
+/// Time between two attempts to have a quorum confirm this leader.
+const FENCE_RETRY: Duration = Duration::from_millis(250);
 
 pub(super) type Failure = Box<dyn std::error::Error + Send + Sync>;
 
@@ -34,6 +37,7 @@ pub(super) struct Work {
     pub(super) source: BackupSource,
     pub(super) store: Store,
     pub(super) control: Arc<dyn ClusterControl>,
+    leadership: Leadership,
     pub(super) schedule: BackupSchedule,
     pub(super) cluster: String,
     pub(super) node: u64,
@@ -47,6 +51,7 @@ impl Runner {
         source: BackupSource,
         store: Store,
         control: Arc<dyn ClusterControl>,
+        leadership: Leadership,
         schedule: BackupSchedule,
         board: Arc<Board>,
     ) -> Self {
@@ -55,7 +60,7 @@ impl Runner {
         board.set(Some(taken_over(board.get(), node, &schedule.to)));
         let stop = CancellationToken::new();
         let (kept, log) = (schedule.clone(), watch::Sender::default());
-        let work = Arc::new(Work { source, store, control, schedule, cluster, node, board, log });
+        let work = Arc::new(Work { source, store, control, leadership, schedule, cluster, node, board, log });
         let until = stop.clone();
         tokio::spawn(async move {
             tokio::select! {
@@ -74,6 +79,19 @@ impl Work {
 
     pub(super) fn ship_every(&self) -> Duration {
         Duration::from_secs(self.schedule.ship_log_seconds.into())
+    }
+
+    /// Waits until a quorum confirms that this node leads and that the schedule is unchanged. If that stays untrue, the keeper stops
+    /// this runner. Precedes every backup, log segment and deletion at the backup target.
+    pub(super) async fn fence(&self) {
+        loop {
+            let request = Request::new("job:backup");
+            let current = self.leadership.confirm(&request, |view| Ok(settings::current(view)?.backup)).await;
+            if current.is_ok_and(|current| current.as_ref() == Some(&self.schedule)) {
+                return;
+            }
+            tokio::time::sleep(FENCE_RETRY).await;
+        }
     }
 
     async fn run(self: Arc<Self>) {

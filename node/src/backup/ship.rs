@@ -61,6 +61,7 @@ impl Work {
             let (recipients, random) = (place::recipients(&self.schedule), copy::random()?);
             let pack = move || pack_segment(&keys, &recipients, about, &piece.plain, random);
             let segment = tokio::task::spawn_blocking(pack).await??;
+            self.fence().await;
             target.put_segment(&self.cluster, segment).await?;
             self.board.change(|status| {
                 if after > status.saved_index {

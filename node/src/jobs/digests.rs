@@ -1,5 +1,6 @@
 //! Tells those who may decide that people wait for an account, or to join a group.
 
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
 use raft_store_core::{Abort, Freshness, View};
@@ -29,22 +30,27 @@ impl Job for Digests {
         let found = work.store().view(&work.request(), Freshness::Local, due).await;
         self.rests_until = Some(Instant::now() + began.elapsed() * RESTS);
         let Ok(found) = found else { return work.failed() };
+        let mut held = BTreeSet::new();
         for (realm, digest) in found.answer {
             if work.is_over() {
                 return;
+            }
+            if held.contains(&realm) {
+                continue;
             }
             let Ok(random) = work.services.random() else { return work.failed() };
             let told = work.store().transact(&work.request(), |tx| digest::tell(tx, &realm, &digest, random)).await;
             match told {
                 Ok(told) if told.answer => work.done(),
                 // Too many mails wait. The next round tries again.
-                Ok(_) => return,
+                Ok(_) => drop(held.insert(realm)),
                 Err(error) => {
                     tracing::warn!(%error, %realm, "nobody was told of requests that wait; it is tried again");
-                    return work.failed();
+                    work.failed();
                 }
             }
         }
+        work.report_held(held);
     }
 }
 

@@ -54,6 +54,9 @@ fn all(view: &View<'_>) -> Result<Vec<Source>, Abort> {
 }
 
 async fn run(work: Work, remote: Arc<Remote>, plan: Plan, running: Running) {
+    if work.confirm(|_| Ok(())).await.is_err() {
+        return work.failed();
+    }
     let asker = Asker { services: &work.services, request: work.request(), caller: work.caller() };
     let done = match remote.source().kind {
         Kind::Saml => saml::load(&asker, &remote, &plan, &work.folder).await,

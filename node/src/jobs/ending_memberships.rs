@@ -1,13 +1,14 @@
 //! Tells members of groups, once a day, and those who look after the groups, that memberships end soon.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, SystemTime};
 
 use raft_store_core::{Abort, Freshness, StoreError, Tx, View};
 use tokio::time::sleep;
 use woad_enrolment::ending_membership;
+use woad_identity::outbox::{self, Priority};
 use woad_identity::{GroupId, RealmId, realm};
 
-use super::outbox::has_room;
 use super::{Job, Work};
 
 /// From one look at all groups to the next, by the wall clock.
@@ -20,7 +21,8 @@ const PAUSE: Duration = Duration::from_millis(100);
 /// See the module.
 #[derive(Default)]
 pub(super) struct EndingMemberships {
-    looked: Option<SystemTime>,
+    /// When the last complete pass over each realm began.
+    looked: BTreeMap<RealmId, SystemTime>,
 }
 
 /// What became of the look at a group.
@@ -38,26 +40,25 @@ impl Job for EndingMemberships {
 
     async fn round(&mut self, work: &Work) {
         let now = SystemTime::now();
-        if self.looked.is_some_and(|last| now.duration_since(last).is_ok_and(|past| past < LOOK)) {
-            return;
-        }
-        // Without room for a mail nobody is looked for either: that takes long.
-        let realms =
-            |view: &View<'_>| -> Result<_, Abort> { Ok(if has_room(view)? { Some(realm::list(view)?) } else { None }) };
-        let found = work.store().view(&work.request(), Freshness::Local, realms).await;
+        self.looked.retain(|_, last| now.duration_since(*last).is_ok_and(|past| past < LOOK));
+        let found = work.store().view(&work.request(), Freshness::Local, |view| realm::list(view)).await;
         let Ok(found) = found else { return work.failed() };
-        let Some(realms) = found.answer else { return };
-        for realm in realms.into_iter().map(|realm| realm.key) {
+        let mut held = BTreeSet::new();
+        for realm in found.answer.into_iter().map(|realm| realm.key) {
+            if self.looked.contains_key(&realm) {
+                continue;
+            }
             match tell_all(work, &realm).await {
-                Ok(Told::All) => {}
-                Ok(Told::NotNow) => return,
+                Ok(Told::All) => drop(self.looked.insert(realm, now)),
+                Ok(Told::NotNow) if work.is_over() => return,
+                Ok(Told::NotNow) => drop(held.insert(realm)),
                 Err(error) => {
                     tracing::warn!(%error, %realm, "people were not told that memberships end; it is tried again");
-                    return work.failed();
+                    work.failed();
                 }
             }
         }
-        self.looked = Some(now);
+        work.report_held(held);
     }
 }
 
@@ -85,7 +86,8 @@ async fn tell(work: &Work, realm: &RealmId, group: GroupId) -> Result<Told, Stor
         let next = |view: &View<'_>| -> Result<_, Abort> {
             let Some(realm) = realm::get(view, realm)? else { return Ok(None) };
             let Some(step) = ending_membership::next(view, &realm.key, group)? else { return Ok(None) };
-            Ok(Some((realm, step, has_room(view)?)))
+            let has_room = outbox::has_room_for_email(view, &realm.key, Priority::Bulk)?;
+            Ok(Some((realm, step, has_room)))
         };
         let found = work.store().view(&work.request(), Freshness::Local, next).await?.answer;
         let Some((realm, step, has_room)) = found else { return Ok(Told::All) };

@@ -2,14 +2,13 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Freshness, StoreError, View};
+use raft_store_core::{Freshness, StoreError};
 use woad_enrolment::group_request;
-use woad_identity::{RealmId, RequestId, realm};
+use woad_identity::outbox::{self, Priority};
+use woad_identity::{RealmId, realm};
 
+use super::realm_steps::{self, Progress};
 use super::{Job, Work};
-
-/// Steps for one realm before the next one's turn.
-const STEPS_AT_ONCE: usize = 64;
 
 /// See the module.
 #[derive(Default)]
@@ -20,50 +19,36 @@ impl Job for GroupRequests {
     const EVERY: Duration = Duration::from_secs(60);
 
     async fn round(&mut self, work: &Work) {
-        let realms = |view: &View<'_>| Ok(realm::list(view)?.into_iter().map(|realm| realm.key).collect::<Vec<_>>());
-        let found = work.store().view(&work.request(), Freshness::Local, realms).await;
-        let Ok(found) = found else { return work.failed() };
-        for realm in found.answer {
-            let mut last = Vec::new();
-            for _ in 0..STEPS_AT_ONCE {
-                if work.is_over() {
-                    return;
-                }
-                match step(work, &realm, &last).await {
-                    Ok(due) if due.is_empty() => break,
-                    Ok(due) => last = due,
-                    Err(error) => {
-                        tracing::warn!(%error, %realm, "nobody was reminded of requests to join groups; it is tried again");
-                        return work.failed();
-                    }
-                }
-                work.done();
-            }
-        }
+        realm_steps::run(work, |realm| step(work, realm)).await;
     }
 }
 
-/// Answers which requests it dealt with: none if they are the same as the `last` time, since then too many mails wait.
-async fn step(work: &Work, realm: &RealmId, last: &[RequestId]) -> Result<Vec<RequestId>, StoreError> {
-    let due = |view: &View<'_>| -> Result<_, Abort> {
-        let Some(realm) = realm::get(view, realm)? else { return Ok(None) };
-        let due = group_request::due(view, &realm)?;
-        Ok(Some((realm, due)))
-    };
-    let found = work.store().view(&work.request(), Freshness::Local, due).await?.answer;
-    let Some((realm, due)) = found.filter(|(_, due)| !due.is_empty() && due != last) else { return Ok(Vec::new()) };
-    let Ok(random) = work.services.random() else { return Ok(Vec::new()) };
-    work.store().transact(&work.request(), |tx| group_request::remind(tx, &realm, &due, random)).await?;
-    Ok(due)
+async fn step(work: &Work, realm: RealmId) -> Result<Progress, StoreError> {
+    let request = work.request();
+    let found = work.store().view(&request, Freshness::Local, |view| {
+        let Some(stored) = realm::get(view, &realm)? else { return Ok(None) };
+        let due = group_request::due(view, &stored)?;
+        if due.is_empty() {
+            return Ok(None);
+        }
+        Ok(Some((stored, due, outbox::has_room_for_email(view, &realm, Priority::Bulk)?)))
+    });
+    let Some((stored, due, has_room)) = found.await?.answer else { return Ok(Progress::Idle) };
+    if !has_room {
+        return Ok(Progress::Held);
+    }
+    let Ok(random) = work.services.random() else { return Ok(Progress::Idle) };
+    work.store().transact(&request, |tx| group_request::remind(tx, &stored, &due, random)).await?;
+    Ok(Progress::Advanced)
 }
 
 #[cfg(test)]
 mod tests {
     use raft_store_core::memory::MemoryStore;
     use raft_store_core::{Timestamp, TxDecision};
-    use woad_identity::GroupId;
     use woad_identity::group_request::{self as requests, GroupRequest};
     use woad_identity::realm::{Realm, Realms};
+    use woad_identity::{GroupId, RequestId};
 
     use super::*;
 

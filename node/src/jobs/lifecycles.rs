@@ -1,14 +1,14 @@
 //! Ends memberships whose end date has passed, and what nobody uses: see [`woad_enrolment::lifecycle`].
 
+use std::collections::BTreeSet;
 use std::time::{Duration, Instant, SystemTime};
 
 use raft_store_core::{Freshness, StoreError, Stored, TxDecision, View};
 use woad_enrolment::lifecycle::{self, Due, NotTaken, Tally};
 use woad_identity::ending::Whose;
-use woad_identity::outbox::OutboxError;
+use woad_identity::outbox::{self, OutboxError};
 use woad_identity::realm::{self, Realms};
 
-use super::outbox::has_room;
 use super::{Job, Work};
 
 /// From the end of one run to the beginning of the next, by the wall clock.
@@ -61,10 +61,13 @@ impl Job for Lifecycles {
             Ok(all)
         });
         let Ok(found) = found.await else { return work.failed() };
-        let mut waiting = 0;
+        let (mut waiting, mut held) = (0, BTreeSet::new());
         for realm in found.answer {
             match run(work, &realm).await {
-                Ok(held) => waiting += held,
+                Ok(summary) => {
+                    waiting += summary.awaiting_approval;
+                    held.extend(summary.is_held.then_some(realm.key));
+                }
                 Err(Unfinished::Over) => return,
                 Err(error) => {
                     tracing::warn!(%error, realm = %realm.key, "ends of accounts could not all be dealt with; it is tried again");
@@ -72,13 +75,22 @@ impl Job for Lifecycles {
                 }
             }
         }
+        work.report_held(held);
         work.metrics.ends_waiting.set(i64::try_from(waiting).unwrap_or(i64::MAX));
         self.last = Some((SystemTime::now(), LOOK.max(began.elapsed() * RESTS)));
     }
 }
 
-/// Looks at everybody and everything in a realm, and does what is due. Answers how many wait for somebody's agreement.
-async fn run(work: &Work, realm: &Stored<Realms>) -> Result<usize, Unfinished> {
+/// What a run over one realm left undone.
+struct RunSummary {
+    /// Suspensions and removals that wait for an administrator's approval.
+    awaiting_approval: usize,
+    /// Whether a step waits for room in the outbox.
+    is_held: bool,
+}
+
+/// Looks at everybody and everything in a realm, and does what is due.
+async fn run(work: &Work, realm: &Stored<Realms>) -> Result<RunSummary, Unfinished> {
     let (mut due, mut people, mut clients) = (Vec::new(), Tally::default(), Tally::default());
     let by = work.caller();
     let mut after = None;
@@ -101,6 +113,9 @@ async fn run(work: &Work, realm: &Stored<Realms>) -> Result<usize, Unfinished> {
             break;
         }
     }
+    // Suspensions and removals first, then warnings, then reminders.
+    due.sort_by_key(|due| due.step.required_email());
+    let mut is_held = false;
     for due in due {
         let tally = if matches!(due.whose, Whose::Person(_)) { people } else { clients };
         if due.step.ends() && !due.approved && tally.is_too_many() {
@@ -109,6 +124,11 @@ async fn run(work: &Work, realm: &Stored<Realms>) -> Result<usize, Unfinished> {
         match take(work, realm, &due).await {
             // The next run finds them again.
             Ok(()) | Err(Unfinished::NotTaken(NotTaken::LastAdministrator)) => {}
+            // The remaining steps need emails that are no more urgent than this one.
+            Err(Unfinished::NotTaken(NotTaken::Mail(OutboxError::Full))) => {
+                is_held = true;
+                break;
+            }
             Err(error) => return Err(error),
         }
     }
@@ -121,7 +141,7 @@ async fn run(work: &Work, realm: &Stored<Realms>) -> Result<usize, Unfinished> {
         None => Ok(TxDecision::NoWrite(())),
     });
     asked.await?;
-    Ok(waiting)
+    Ok(RunSummary { awaiting_approval: waiting, is_held })
 }
 
 async fn look<T: Send>(
@@ -142,8 +162,11 @@ async fn take(work: &Work, realm: &Stored<Realms>, due: &Due) -> Result<(), Unfi
     }
     let (random, by) = (work.services.random().map_err(|_| Unfinished::NoRandomness)?, work.caller());
     let request = work.request();
-    if !work.store().view(&request, Freshness::Local, has_room).await?.answer {
-        return Err(NotTaken::Mail(OutboxError::Full).into());
+    if let Some(priority) = due.step.required_email() {
+        let has_room = |view: &View<'_>| outbox::has_room_for_email(view, &realm.key, priority);
+        if !work.store().view(&request, Freshness::Local, has_room).await?.answer {
+            return Err(NotTaken::Mail(OutboxError::Full).into());
+        }
     }
     let taken = work.store().transact(&request, |tx| match realm::get(tx, &realm.key)? {
         Some(realm) => lifecycle::take(tx, &realm, due, random, &by),
@@ -159,10 +182,10 @@ async fn take(work: &Work, realm: &Stored<Realms>, due: &Due) -> Result<(), Unfi
 mod tests {
     use raft_store_core::Timestamp;
     use raft_store_core::memory::MemoryStore;
-    use woad_identity::outbox::{self, Kind, State};
+    use woad_identity::outbox::{Kind, LimitChange, Priority, Queue, State};
     use woad_identity::realm::Realm;
-    use woad_identity::user::{User, Users};
-    use woad_identity::{Caller, RealmId, UserId, user};
+    use woad_identity::user::{Email, User, Users};
+    use woad_identity::{Caller, RealmId, UserId, domain, user};
 
     use super::*;
 
@@ -225,6 +248,31 @@ mod tests {
         let ends: Vec<_> = all.into_iter().map(|one| (one.whose, one.stage)).collect();
         assert_eq!(memory.run(|tx| lifecycle::approve(tx, &realm, &ends, &by)).unwrap(), 300);
         assert_eq!((run_now(&memory).await, active(&memory)), (0, 700));
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_full_outbox_delays_no_suspension_and_the_removal_is_announced_later() {
+        let (memory, realm) = (world(3, 2), RealmId::parse("vo").unwrap());
+        run_now(&memory).await;
+        let changed = memory.run(|tx| {
+            let row = Realm { removal_days: 30, ..realm::get(tx, &realm)?.unwrap().row };
+            tx.put::<Realms>(realm.clone(), row)?.unwrap();
+            let anna = domain::user::get(tx, &realm, UserId([0; 16]))?.unwrap();
+            let emails = vec![Email { value: "anna@example.org".into(), ..Email::default() }];
+            tx.put::<Users>(anna.key, User { emails, ..anna.row })?.unwrap();
+            Ok(TxDecision::Commit(()))
+        });
+        changed.unwrap();
+        memory.set_now(NOW.plus_ms(7 * DAY_MS));
+        let work = Work::on(&memory, Lifecycles::NAME);
+        let full = Some(Priority::Urgent);
+        for (rejects, held, emails) in [(full, 0, 0), (full, 1, 0), (None, 0, 1)] {
+            let limit = LimitChange { queue: Queue::emails(&realm), rejects };
+            memory.run(|tx| outbox::change_limit(tx, &limit)).unwrap();
+            Lifecycles::default().round(&work).await;
+            let written = memory.look(|view| outbox::list(view, Kind::Mail, State::ALL, 9, &Caller::system())).unwrap();
+            assert_eq!((active(&memory), work.metrics.held_realms(Lifecycles::NAME), written.len()), (1, held, emails));
+        }
     }
 
     #[tokio::test(start_paused = true)]

@@ -5,11 +5,10 @@ use std::time::Duration;
 use raft_store_core::{Freshness, StoreError};
 use woad_identity::backchannel;
 
-use super::outbox::has_room;
 use super::{Job, Work};
 
-/// People that are looked for at once.
-const PEOPLE_AT_ONCE: usize = 64;
+/// Users of one realm before the next realm's turn.
+const USERS_AT_ONCE: usize = 16;
 
 /// See the module.
 #[derive(Default)]
@@ -37,17 +36,12 @@ impl Job for Logouts {
 async fn step(work: &Work) -> Result<bool, StoreError> {
     let due = work
         .store()
-        .view(&work.request(), Freshness::Local, |view| {
-            let due = backchannel::due(view, PEOPLE_AT_ONCE)?;
-            Ok(if due.is_empty() || has_room(view)? { due } else { Vec::new() })
-        })
+        .view(&work.request(), Freshness::Local, |view| backchannel::due(view, USERS_AT_ONCE))
         .await?
         .answer;
     for person in &due {
         let Ok(random) = work.services.random() else { return Ok(false) };
-        if !work.store().transact(&work.request(), |tx| backchannel::tell(tx, person, random)).await?.answer {
-            return Ok(false);
-        }
+        work.store().transact(&work.request(), |tx| backchannel::tell(tx, person, random)).await?;
     }
     Ok(!due.is_empty())
 }

@@ -5,12 +5,14 @@ use std::collections::BTreeMap;
 use prometheus::core::Collector;
 use prometheus::{IntCounterVec, IntGauge, Opts};
 
+use super::held::HeldJobs;
 use super::{JOBS, OutboxMetrics};
 
 /// Metrics of jobs.
 #[derive(Clone, Debug)]
 pub struct JobMetrics {
     steps: IntCounterVec,
+    pub(super) held: HeldJobs,
     pub(super) pending_deletions: IntGauge,
     pub(super) ending_certificates: IntGauge,
     pub(super) ends_waiting: IntGauge,
@@ -49,6 +51,7 @@ impl JobMetrics {
         )?;
         Ok(Self {
             steps,
+            held: HeldJobs::new(JOBS.iter().map(|job| job.name))?,
             pending_deletions,
             ending_certificates,
             ends_waiting,
@@ -60,8 +63,9 @@ impl JobMetrics {
     /// The collectors to register.
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
-        let own: [Box<dyn Collector>; 5] = [
+        let own: [Box<dyn Collector>; 6] = [
             Box::new(self.steps.clone()),
+            Box::new(self.held.gauge.clone()),
             Box::new(self.pending_deletions.clone()),
             Box::new(self.ending_certificates.clone()),
             Box::new(self.ends_waiting.clone()),
@@ -77,11 +81,17 @@ impl JobMetrics {
 
     /// Forgets what only the leader counts.
     pub(super) fn leads_no_more(&self) {
+        self.held.clear();
         self.pending_deletions.set(0);
         self.ending_certificates.set(0);
         self.ends_waiting.set(0);
         self.manager_warnings.set(0);
         self.outbox.count(&BTreeMap::new(), false);
+    }
+
+    #[cfg(test)]
+    pub(super) fn held_realms(&self, job: &str) -> i64 {
+        self.held.gauge.with_label_values(&[job]).get()
     }
 
     #[cfg(test)]

@@ -9,9 +9,11 @@ mod directories;
 mod ending_certificates;
 mod ending_memberships;
 mod erasures;
+mod fence;
 mod figures;
 mod group_remains;
 mod group_requests;
+mod held;
 mod lead;
 mod lifecycles;
 mod listings;
@@ -19,6 +21,7 @@ mod logouts;
 mod metrics;
 mod notices;
 mod outbox;
+mod realm_steps;
 mod receivers;
 mod restore_drill;
 mod reviews;
@@ -37,6 +40,7 @@ use tokio_util::sync::CancellationToken;
 use woad_http::Services;
 
 use crate::backup::Backups;
+use crate::leadership::Leadership;
 use crate::runtime::DRAIN;
 use crate::store::Member;
 use lead::{Declared, declare};
@@ -72,8 +76,9 @@ const JOBS: &[Declared] = &[
 /// A job of the node that leads. It is made anew each time that a node begins to lead, and knows nothing of earlier times
 /// but what is stored.
 ///
-/// Two nodes may both believe to lead for a moment, and a node may end in the middle of a round. So every step is a
-/// transaction that finds out by itself what is still to be done.
+/// A deposed leader may run its jobs for a few more seconds, and a node may exit in the middle of a round. So every step is a
+/// transaction that finds out by itself what is still to be done, and every request to another server needs a
+/// [`SendPermit`](fence::SendPermit).
 trait Job: Default + Send + 'static {
     /// Its name in metrics, in the audit log and in the ids of its requests.
     const NAME: &'static str;
@@ -98,10 +103,9 @@ pub async fn run(
     let active = tokio::spawn(uses::run(services.clone(), stop.clone()));
     let own = member.control().status().node.0;
     let counting = tokio::spawn(figures::run(services.clone(), own, stop.clone()));
-    let leads = || member.health().leader == Some(own);
-    let work = Work { backups, folder, ..Work::new(services, own, metrics, post, stop) };
+    let work = Work { backups, folder, ..Work::new(services, own, Leadership::of(member), metrics, post, stop) };
     let settling = tokio::spawn(outbox::settle_own(work.of(outbox::Outbox::NAME, &work.stop)));
-    lead::follow(JOBS, leads, &work).await;
+    lead::follow(JOBS, || work.leadership.is_held(), &work).await;
     work.post.finish(DRAIN).await;
     settling.abort();
     drop((lists.await, active.await, counting.await));

@@ -20,6 +20,9 @@ impl Job for RestoreDrill {
         let found = work.store().view(&work.request(), Freshness::Local, |view| drill_due(view)).await;
         let Ok(found) = found else { return work.failed() };
         let Some(schedule) = found.answer else { return };
+        if work.confirm(|_| Ok(())).await.is_err() {
+            return work.failed();
+        }
         tracing::info!(place = schedule.to, "a restore drill begins");
         let Some(outcome) = backups.drill(&schedule).await else { return };
         let (name, fault) = (&outcome.backup, &outcome.fault);

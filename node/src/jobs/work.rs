@@ -1,15 +1,17 @@
 //! What a job works with.
 
+use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use raft_store_core::{Request, Store};
 use tokio_util::sync::CancellationToken;
 use woad_http::Services;
-use woad_identity::Caller;
+use woad_identity::{Caller, RealmId};
 
 use super::{JobMetrics, Post};
 use crate::backup::Backups;
+use crate::leadership::Leadership;
 
 /// The dependencies of a job, while this node leads.
 #[derive(Clone)]
@@ -18,6 +20,7 @@ pub(super) struct Work {
     pub(super) services: Services,
     /// This node.
     pub(super) node: u64,
+    pub(super) leadership: Leadership,
     pub(super) metrics: JobMetrics,
     /// The backups of this node; `None`: its store has none.
     pub(super) backups: Option<Arc<Backups>>,
@@ -34,11 +37,12 @@ impl Work {
     pub(super) fn new(
         services: Services,
         node: u64,
+        leadership: Leadership,
         metrics: JobMetrics,
         post: Arc<Post>,
         stop: CancellationToken,
     ) -> Self {
-        Self { services, node, metrics, backups: None, post, folder: PathBuf::new(), job: "", stop }
+        Self { services, node, leadership, metrics, backups: None, post, folder: PathBuf::new(), job: "", stop }
     }
 
     /// The same for one job, until this node leads no more.
@@ -71,6 +75,11 @@ impl Work {
         self.metrics.step(self.job, "done");
     }
 
+    /// Reports, at the end of a round, the realms for which the outbox had no room.
+    pub(super) fn report_held(&self, realms: BTreeSet<RealmId>) {
+        self.metrics.held.set(self.job, realms);
+    }
+
     /// Counts a step that failed.
     pub(super) fn failed(&self) {
         self.metrics.step(self.job, "failed");
@@ -84,6 +93,7 @@ impl Work {
         let metrics = woad_http::Metrics::register(&prometheus::Registry::new()).unwrap();
         let services = Services::new(Store::new(Arc::<raft_store_core::memory::MemoryStore>::clone(memory)), metrics);
         let post = Arc::new(Post::new(None, Arc::new(woad_outgoing::Outgoing::new([], None))));
-        Self { job, ..Self::new(services, 1, JobMetrics::new().unwrap(), post, CancellationToken::new()) }
+        let leadership = Leadership::new(services.store.clone(), || true);
+        Self { job, ..Self::new(services, 1, leadership, JobMetrics::new().unwrap(), post, CancellationToken::new()) }
     }
 }

@@ -261,9 +261,9 @@ fn messages() -> Vec<Row> {
         ),
         ("Bytes of a realm's own text of a mail", woad_enrolment::letter::MAX_SOURCE.to_string(), "people read it"),
         (
-            "Messages that wait to be sent",
-            outbox::MAX_WAITING.to_string(),
-            "a mail server that is down must not fill disks",
+            "Waiting messages of one realm and destination: urgent, notices, reminders",
+            format!("{}, {}, {}", outbox::MAX_WAITING, outbox::MAX_WAITING_FOR_NOTICES, outbox::MAX_WAITING_FOR_BULK),
+            "a mail server that is down must not fill disks, nor reminders crowd out password links",
         ),
         (
             "What a message says",

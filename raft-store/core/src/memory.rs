@@ -203,6 +203,14 @@ impl MemoryStore {
         Arc::new(Self { replica, tables: self.tables.clone(), tally: Tally::default() })
     }
 
+    /// Sets the cluster level, also to a lower one, as if an upgrade had not been finalised yet.
+    pub fn set_level(&self, level: Level) {
+        let mut replica = self.replica.lock();
+        replica.position.level = level;
+        let written = replica.kv.write(Batch { writes: vec![replica.position.write()] });
+        debug_assert!(written.is_ok(), "memory takes every write");
+    }
+
     /// Moves cluster time.
     pub fn set_now(&self, now: Timestamp) {
         self.replica.lock().now = now;

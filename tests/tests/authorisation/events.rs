@@ -7,7 +7,7 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use futures::future::try_join_all;
 use serde_json::{Value, json};
-use woad_tests::{Foreign, Hook, Scim, eventually, free_address, not_exercised, python, sized};
+use woad_tests::{Foreign, Hook, Node, Scim, eventually, free_address, not_exercised, python, sized};
 
 use crate::world::{PATIENCE, World};
 
@@ -151,5 +151,29 @@ async fn a_hundred_who_take_one_name_make_one_event_and_its_signature_fits_no_ot
         events.len() == 2 && events[0]["type"] == "user.create" && events[1]["data"]["role"] == "todo/éditrice",
         "{events:?}"
     );
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leader_without_a_quorum_sends_nothing() -> Result<()> {
+    let (mut world, at) = (World::new(3).await?, free_address()?);
+    webhook(&world, at)?;
+    create(&world, 0, "ann").await?.expect(201)?;
+    until(&world, "the webhook has failed", |receiver| receiver["state"] == "failing").await?;
+    let leader = world.cluster.leader(&[0, 1, 2]).await?;
+    world.place = leader;
+    let followers = || world.cluster.nodes.iter().filter(|node| node.place != leader);
+    followers().try_for_each(Node::pause)?;
+    let is_cut_off = async || (world.call("GET", "/receivers", &Value::Null).await.ok()?.status == 503).then_some(());
+    eventually("the leader has no quorum", PATIENCE, is_cut_off).await?;
+
+    let hook = Hook::start(at, &world.authority, world.folder.path(), Duration::ZERO).await?;
+    // Longer than the pause before the next attempt, and than a deposed leader keeps its jobs running.
+    tokio::time::sleep(Duration::from_secs(4)).await;
+    let sent = hook.requests();
+    followers().try_for_each(Node::wake)?;
+    ensure!(sent.is_empty(), "sent without a quorum: {sent:?}");
+    until(&world, "nothing waits", |receiver| receiver["behind"] == 0).await?;
+    ensure!(hook.requests().iter().any(|request| request.contains("user.create")));
     world.cluster.finish().await
 }

@@ -6,7 +6,7 @@ use std::process::Command;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
-use serde_json::json;
+use serde_json::{Value, json};
 use tempfile::TempDir;
 use woad_tests::raw::Raw;
 use woad_tests::{
@@ -18,7 +18,7 @@ use crate::monitoring::save_in;
 use crate::prometheus::{PATIENCE, Prometheus, Waits};
 
 /// The alerts that are caused here.
-pub(crate) const CAUSED: [&str; 16] = [
+pub(crate) const CAUSED: [&str; 17] = [
     "WoadBackupOld",
     "WoadCertificateEnds",
     "WoadClockWrong",
@@ -27,6 +27,7 @@ pub(crate) const CAUSED: [&str; 16] = [
     "WoadDiskShort",
     "WoadEndsWait",
     "WoadIdentityManagerNeedsAttention",
+    "WoadJobHeld",
     "WoadMailStuck",
     "WoadMemberBehind",
     "WoadMemberSilent",
@@ -105,6 +106,25 @@ impl World {
             (ends.len() == 11 && ends.iter().all(|one| one.get("until_ms").is_some())).then_some(())
         };
         eventually("all are warned", 2 * PATIENCE, warned).await.map(drop)
+    }
+
+    /// More users have to sign a new policy than the outbox takes reminders, and there is no mail server.
+    async fn remind_many(&self) -> Result<()> {
+        let admin = &self.cluster.node(0)?.admin;
+        let at = format!("/v1/realms/{}", self.cluster.other_realm(0).await?.id);
+        let user = |number: usize| json!({ "user_name": format!("u{number}"), "emails": [{ "value": format!("u{number}@woad.test"), "primary": true }] });
+        for first in (0..2_700).step_by(10) {
+            let users: Vec<_> = (first..first + 10).map(user).collect();
+            let status = admin.post(&format!("{at}/users/batch"), &json!({ "users": users })).await?.status;
+            ensure!(status < 300, "{status}");
+        }
+        let send = async |method, path: &str, body: Value| {
+            admin.send(method, path, "application/json", body.to_string().into()).await
+        };
+        send("PATCH", &at, json!({ "settings": { "mail_language": "en" } })).await?.expect(200)?;
+        let status = send("PATCH", &format!("{at}/rules"), json!({ "text": "Be kind." })).await?.status;
+        ensure!(status < 300, "{status}");
+        self.prometheus.fires(&["WoadJobHeld"], LONG).await
     }
 
     /// Somebody guesses passwords until it is noticed.
@@ -219,6 +239,7 @@ async fn every_other_alert_fires_for_what_it_is_named_after() -> Result<()> {
     let Some(mut world) = World::new().await? else { return Ok(()) };
     world.guess().await?;
     world.neglect().await?;
+    world.remind_many().await?;
 
     // A folder that is put back to what it was before the others went on.
     let leader = world.cluster.leader(&[0, 1, 2]).await?;

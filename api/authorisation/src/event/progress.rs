@@ -84,6 +84,14 @@ impl Target {
         }))
     }
 
+    /// Whether the receiver and its position are still as they were opened: nobody has changed or deleted it, and no other leader
+    /// has sent to it.
+    pub fn is_current(&self, read: &impl Read) -> Result<bool, Abort> {
+        let key = &self.receiver.key;
+        Ok(read.get::<Bookmarks>(key)?.is_some_and(|mark| mark.revision == self.revision)
+            && read.get::<Receivers>(key)?.is_some_and(|receiver| receiver.revision == self.receiver.revision))
+    }
+
     /// Its address.
     #[must_use]
     pub fn url(&self) -> &str {

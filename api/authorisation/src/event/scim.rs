@@ -57,7 +57,7 @@ pub struct Task {
 /// What became of a task.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// They are about to be sent as active, and the service may have them so from now on.
+    /// A request is about to be sent. Until its outcome is noted, the service may have the user in either state.
     Begun,
     /// The service has them as wanted, under this id.
     Taken(String),
@@ -198,7 +198,10 @@ impl Target {
         let digest = if let Wanted::Active(resource) = &task.wanted { hash(resource) } else { Vec::new() };
         let kept = old.clone().unwrap_or_default();
         let new = match outcome {
-            Outcome::Begun => Some(SentPerson { active: true, digest: Vec::new(), ..kept }),
+            // Without a digest the user is sent again as soon as they are wanted as active.
+            Outcome::Begun => {
+                Some(SentPerson { active: kept.active || !digest.is_empty(), digest: Vec::new(), ..kept })
+            }
             Outcome::Taken(id) => {
                 Some(SentPerson { remote_id: id.clone(), active: !digest.is_empty(), digest, refusal: String::new() })
             }

@@ -172,6 +172,36 @@ fn nobody_assigned_is_nobody_sent_and_who_leaves_is_switched_off() {
 }
 
 #[test]
+fn a_user_whose_deactivation_may_have_arrived_is_sent_again_when_resumed() {
+    let world = World::new();
+    world.join(MIRA, world.group(1, "cms", None));
+    world.receiver(&json!({ "kind": "scim", "url": URL, "groups": ["cms"] })).unwrap();
+    assert_eq!(world.provision(), [(MIRA, "active")]);
+    world.decided(|tx| user::set_status(tx, &vo(), MIRA, false, &root()));
+    let target = world.target().unwrap();
+    let task = world.memory.look(|view| target.task(view, MIRA, false)).unwrap().unwrap();
+    // The leader exits before it can note the outcome.
+    world.memory.run(|tx| target.note(tx, &task, &Outcome::Begun)).unwrap();
+    world.decided(|tx| user::set_status(tx, &vo(), MIRA, true, &root()));
+    assert_eq!(world.provision(), [(MIRA, "active")]);
+}
+
+#[test]
+fn a_target_is_no_longer_current_once_its_position_or_its_receiver_has_changed() {
+    let world = World::new();
+    let is_current = |target: &Target| world.memory.look(|view| target.is_current(view)).unwrap();
+    world.receiver(&json!({ "url": URL })).unwrap();
+    world.group(1, "cms", None);
+    let target = world.target().unwrap();
+    assert!(is_current(&target));
+    world.deliver();
+    assert!(!is_current(&target));
+    let target = world.target().unwrap();
+    world.receiver(&json!({ "url": "https://elsewhere.example/hook" })).unwrap();
+    assert!(!is_current(&target));
+}
+
+#[test]
 fn only_administrators_set_up_receivers_and_only_with_https() {
     let world = World::new();
     let (fields, helen) = (ReceiverFields { url: URL.into(), ..ReceiverFields::default() }, world.caller("helen"));

@@ -67,7 +67,7 @@ pub fn remind(
     due: &[RequestId],
     random: [u8; 10],
 ) -> Result<TxDecision<()>, Abort> {
-    if outbox::is_full(tx)? {
+    if outbox::rejects(tx, &outbox::Queue::emails(&realm.key), Letter::GroupRequestsOld.priority())? {
         return Ok(TxDecision::NoWrite(()));
     }
     let now = tx.now().0;

@@ -6,6 +6,7 @@
 mod fresh;
 mod kind;
 pub mod own;
+mod priority;
 mod send;
 mod template;
 mod text;
@@ -16,5 +17,7 @@ mod tests;
 pub use fresh::Fresh;
 pub use kind::Letter;
 pub use send::{Mailing, To, address, name, send};
+
+pub(crate) use send::send_with_priority;
 pub use template::{MAX_SOURCE, TemplateFault, Written};
 pub use woad_identity::mail_count::may_cause as may_cause_mail;

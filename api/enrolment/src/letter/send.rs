@@ -3,7 +3,7 @@
 use raft_store_core::{Abort, Level, Read as _, Stored, Timestamp, Tx};
 use serde_json::{Map, Value};
 use woad_identity::ids::MessageId;
-use woad_identity::outbox::{self, Content, Mail, NewMessage, OutboxError};
+use woad_identity::outbox::{self, Content, Mail, NewMessage, OutboxError, Priority};
 use woad_identity::realm::{Realm, Realms};
 use woad_identity::text::one_line;
 use woad_identity::user::User;
@@ -71,6 +71,17 @@ pub fn send(
     mailing: &Mailing<'_>,
     random: [u8; 10],
 ) -> Result<Result<MessageId, OutboxError>, Abort> {
+    send_with_priority(tx, realm, mailing, mailing.letter.priority(), random)
+}
+
+/// As [`send`], with another priority than the usual one of its kind.
+pub(crate) fn send_with_priority(
+    tx: &mut Tx<'_>,
+    realm: &Stored<Realms>,
+    mailing: &Mailing<'_>,
+    priority: Priority,
+    random: [u8; 10],
+) -> Result<Result<MessageId, OutboxError>, Abort> {
     if tx.level() < Level::PEOPLE {
         return Ok(Err(OutboxError::NotYet));
     }
@@ -79,7 +90,7 @@ pub fn send(
     let written = text::write(tx, realm, *letter, &to.language, &values)?;
     let (to, html) = (to.address.clone(), String::new());
     let content = Content::Mail(Mail { to, subject: written.subject, text: written.text, html });
-    let new = NewMessage { about: letter.name(), content: &content, topic, valid_until: *valid_until };
+    let new = NewMessage { about: letter.name(), content: &content, priority, topic, valid_until: *valid_until };
     Ok(outbox::put(tx, Some(&realm.key), &new, random)?.into_inner())
 }
 

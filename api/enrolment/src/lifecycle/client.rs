@@ -46,7 +46,7 @@ pub(super) fn take(
     let (now, whose) = (tx.now().0, Whose::Client(id.clone()));
     let removal = Some(case.days.removal_ms()).filter(|ms| *ms != 0).map(|ms| now + ms);
     let name = if client.row.client_name.is_empty() { id.as_str() } else { &client.row.client_name };
-    let (stage, cause, until_ms, letter) = match step {
+    let (mut stage, cause, mut until_ms, letter) = match step {
         Step::Warn(cause) => {
             let until = now + case.days.grace_ms(cause);
             let values =
@@ -70,6 +70,8 @@ pub(super) fn take(
             let topic = format!("end {id} {}", to.address.to_lowercase());
             match mail::send(tx, realm, letter.clone(), Some(to), &topic, nth(random, place))? {
                 Ok(id) => message = message.or(id),
+                // The days until a removal begin with a later step, which writes the emails.
+                Err(_) if step.ends() => (stage, until_ms) = (Stage::Suspended, 0),
                 Err(full) => return Ok(Err(full.into())),
             }
         }

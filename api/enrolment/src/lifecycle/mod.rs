@@ -8,6 +8,7 @@
 //! | pending removal | with the suspension, or later, if the realm removes what has ended | the days until a removal |
 //!
 //! Each stage begins with its mail, and lasts until the day that the mail names. In people's records it has INDIGO IAM's labels.
+//! A full outbox delays warnings, but neither a suspension nor a removal: these go ahead without their email.
 //! Without a grace an end date acts by itself when it comes; then only the announcement and the removal are left.
 //!
 //! A job of the node that leads looks at all [people] and [clients] of a realm, page by page, and [takes](take) the steps that are

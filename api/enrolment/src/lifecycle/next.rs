@@ -1,9 +1,11 @@
 //! Which step comes next: decided from plain facts.
 
 use woad_identity::ending::{Cause, Stage};
+use woad_identity::outbox::Priority;
 
 use super::{IDLE_GRACE_DAYS, NOTICE};
 use crate::day::DAY_MS;
+use crate::letter::Letter;
 
 /// Something that is done with somebody's account, or with a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,6 +33,18 @@ impl Step {
     #[must_use]
     pub const fn ends(self) -> bool {
         matches!(self, Self::Suspend(_) | Self::Remove(_))
+    }
+
+    /// The priority of the email without which this step is not taken. `None`: it waits for no email, as suspensions and removals
+    /// never do.
+    #[must_use]
+    pub const fn required_email(self) -> Option<Priority> {
+        match self {
+            Self::Announce => Some(Letter::AccountEnds.priority()),
+            Self::Warn(_) => Some(Letter::AccountInGrace.priority()),
+            Self::AnnounceRemoval(_) => Some(Letter::AccountEnded.priority()),
+            Self::Suspend(_) | Self::Remove(_) | Self::Keep(_) | Self::PutOff | Self::Forget => None,
+        }
     }
 }
 

@@ -81,25 +81,28 @@ pub(super) fn take(
         return Ok(Ok(true));
     }
     let (now, to, topic) = (tx.now().0, To::person(&person.row), format!("end {id}"));
-    let Some(begun) = begun(step, case.days, now, realm, &person) else {
+    let Some(mut begun) = begun(step, case.days, now, realm, &person) else {
         if step == Step::Forget {
             ending::forget(tx, &realm.key, Whose::Person(id))?;
             show(tx, realm, &person, None, caller)?;
             return Ok(Ok(true));
         }
         let letter = (Letter::AccountRemoved, json!({ "user": person.row.user_name }));
-        if let Err(full) = mail::send(tx, realm, letter, to.as_ref(), &topic, random)? {
-            return Ok(Err(full.into()));
-        }
+        let _goes_on_without = mail::send(tx, realm, letter, to.as_ref(), &topic, random)?;
         return Ok(match user::delete(tx, &realm.key, id, caller)?.into_inner() {
             Ok(()) => Ok(true),
             Err(DeleteUserError::LastAdministrator) => Err(NotTaken::LastAdministrator),
             Err(DeleteUserError::NotFound) => Ok(false),
         });
     };
-    let message = match begun.letter {
+    let message = match begun.letter.take() {
         Some(letter) => match mail::send(tx, realm, letter, to.as_ref(), &topic, random)? {
             Ok(message) => message,
+            // The days until a removal begin with a later step, which writes the email.
+            Err(_) if step.ends() => {
+                (begun.stage, begun.until_ms) = (Stage::Suspended, 0);
+                None
+            }
             Err(full) => return Ok(Err(full.into())),
         },
         None => None,

@@ -1,6 +1,7 @@
 //! Asking one person to sign again.
 
 use raft_store_core::{Stored, Tx, TxDecision};
+use woad_identity::outbox::Priority;
 use woad_identity::realm::Realms;
 use woad_identity::rules::{self, SignError};
 use woad_identity::user::Users;
@@ -24,7 +25,7 @@ pub fn ask(
     if let TxDecision::Commit(Ok(person)) = &asked
         && !person.row.service_account
     {
-        let _goes_on_without = mail(tx, realm, person, Notice::Sign { by_ms: None }, random)?;
+        let _goes_on_without = mail(tx, realm, person, Notice::Sign { by_ms: None }, Priority::Urgent, random)?;
     }
     Ok(asked)
 }

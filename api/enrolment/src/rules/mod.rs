@@ -14,7 +14,7 @@ pub use remind::{Step, next, tell};
 
 use raft_store_core::{Abort, Stored, Tx};
 use serde_json::json;
-use woad_identity::outbox::OutboxError;
+use woad_identity::outbox::{OutboxError, Priority};
 use woad_identity::realm::Realms;
 use woad_identity::user::Users;
 
@@ -31,6 +31,7 @@ fn mail(
     realm: &Stored<Realms>,
     person: &Stored<Users>,
     notice: Notice,
+    priority: Priority,
     random: [u8; 10],
 ) -> Result<Result<(), OutboxError>, Abort> {
     let Some(to) = To::person(&person.row).filter(|_| is_offered(&realm.row)) else { return Ok(Ok(())) };
@@ -43,5 +44,5 @@ fn mail(
     };
     let topic = format!("rules {}", person.key.1);
     let mailing = Mailing { letter, to: &to, values, topic: &topic, valid_until: None };
-    Ok(letter::send(tx, realm, &mailing, random)?.map(drop))
+    Ok(letter::send_with_priority(tx, realm, &mailing, priority, random)?.map(drop))
 }

@@ -5,7 +5,7 @@
 
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision, View};
 use woad_identity::domain::user;
-use woad_identity::outbox::OutboxError;
+use woad_identity::outbox::{OutboxError, Priority};
 use woad_identity::realm::{self, Realms};
 use woad_identity::rules::{self, Reminded, RuleReminders, Rules};
 use woad_identity::user::User;
@@ -104,7 +104,7 @@ pub fn tell(tx: &mut Tx<'_>, realm: &RealmId, step: &Step, random: [u8; 10]) -> 
         if let Some(person) = user::get(tx, &realm.key, *id)?
             && let Some(notice) = due(tx, &rules, &person.row, &step.run)
         {
-            match mail(tx, &realm, &person, notice, nth(random, told))? {
+            match mail(tx, &realm, &person, notice, Priority::Bulk, nth(random, told))? {
                 Err(OutboxError::Full) => return full(tx, &realm, step, last),
                 // An address that no mail server takes stops nobody else.
                 Ok(()) | Err(_) => told += 1,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use proptest::prelude::*;
-use raft_store_core::{Revision, Stored};
+use raft_store_core::Stored;
 
 use super::fields::Written;
 use super::follow::PEOPLE;
@@ -161,7 +161,7 @@ proptest! {
                 let user = name.map(|name| user(number, name));
                 let stored = |user: &User| {
                     let key = (vo(), UserId(id(number)));
-                    Written::user(&Stored::<Users> { key, row: user.clone(), revision: Revision(1) })
+                    Written::user(&Stored::<Users>::uncommitted(key, user.clone()))
                 };
                 changes.insert(id(number), user.as_ref().and_then(stored));
                 match user {

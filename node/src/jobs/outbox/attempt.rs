@@ -10,10 +10,11 @@ use raft_store_core::{Freshness, StoreError};
 use tokio::time::{sleep, timeout};
 use woad_identity::outbox::{self, Content, Kind, Logout, Mail, MessageKey, Outcome, Shown, State, Webhook};
 use woad_identity::{backchannel, saml};
-use woad_outgoing::{FetchError, Letter, MailFault, Purpose, signature};
+use woad_outgoing::{FetchError, Letter, MailFault, signature};
 
 use super::post::Post;
 use crate::jobs::Work;
+use crate::jobs::fence::SendPermit;
 
 /// Between two attempts to write down what became of a message.
 const AGAIN: Duration = Duration::from_millis(200);
@@ -38,21 +39,20 @@ enum Came {
 impl Attempt<'_> {
     /// Sends the message, and returns once the store knows what became of it.
     pub(super) async fn run(self) -> Outcome {
-        let request = self.work.request();
         let by = self.work.caller();
-        let found = self.work.store().view(&request, Freshness::Local, |view| outbox::show(view, self.at, &by));
+        let found = self.work.confirm(|view| outbox::show(view, self.at, &by)).await;
         // It may have come to its end since its turn was found, and says nothing any more.
         let waits = |shown: &Shown| matches!(shown.message.row.state(), Ok(State::Waiting));
-        let came = match found.await.map(|done| done.answer.filter(waits).map(|shown| shown.content)) {
-            Ok(Some(Some(Content::Mail(mail)))) => self.mail(&mail).await,
-            Ok(Some(Some(Content::Webhook(webhook)))) => self.webhook(&webhook).await,
-            Ok(Some(Some(Content::Logout(logout)))) => self.logout(&logout).await,
-            Ok(Some(None)) => Came::To(Outcome::Refused("what it says is deleted".to_owned()), false),
-            Ok(None) => Came::Nowhere,
-            Err(_) => {
-                self.rest().await;
-                Came::Nowhere
-            }
+        let Ok((shown, permit)) = found else {
+            self.rest().await;
+            return Outcome::NotTried;
+        };
+        let came = match shown.filter(waits).map(|shown| shown.content) {
+            Some(Some(Content::Mail(mail))) => self.mail(&mail, permit).await,
+            Some(Some(Content::Webhook(webhook))) => self.webhook(&webhook).await,
+            Some(Some(Content::Logout(logout))) => self.logout(&logout).await,
+            Some(None) => Came::To(Outcome::Refused("what it says is deleted".to_owned()), false),
+            None => Came::Nowhere,
         };
         let Came::To(outcome, claimed) = came else { return Outcome::NotTried };
         self.end(&outcome, claimed).await;
@@ -64,8 +64,8 @@ impl Attempt<'_> {
         outcome
     }
 
-    async fn mail(&self, mail: &Mail) -> Came {
-        let Some(server) = &self.post.mail else {
+    async fn mail(&self, mail: &Mail, permit: SendPermit<'_>) -> Came {
+        let Some(server) = permit.into_mail_server() else {
             let why = format!("node {} has no mail server: set mail.host on every node", self.work.node);
             return Came::To(Outcome::Unreachable(why), false);
         };
@@ -77,7 +77,7 @@ impl Attempt<'_> {
         };
         match offered {
             Err(fault) => Came::To(of_mail(fault), false),
-            Ok(offered) if self.claim().await => {
+            Ok(offered) if self.claim().await.is_some() => {
                 let delivered = offered.deliver().await;
                 Came::To(delivered.map_or_else(of_mail, Outcome::Sent), true)
             }
@@ -121,30 +121,28 @@ impl Attempt<'_> {
     }
 
     async fn post(&self, url: &str, headers: HeaderMap, body: String) -> Came {
-        if !self.claim().await {
-            return Came::Nowhere;
-        }
-        let done = self.post.outgoing.post(Purpose::Webhooks, url, headers, Bytes::from(body)).await;
+        let Some(permit) = self.claim().await else { return Came::Nowhere };
+        let done = permit.post(url, headers, Bytes::from(body)).await;
         Came::To(of_webhook(done), true)
     }
 
-    /// Marks the message as under way; `false`: it must not be sent.
-    async fn claim(&self) -> bool {
+    /// Marks the message as under way; `None`: it must not be sent.
+    async fn claim(&self) -> Option<SendPermit<'_>> {
         let own = self.post.sender(self.work.node);
         if self.post.stop.is_cancelled() {
-            return false;
+            return None;
         }
-        match self.work.store().transact(&self.work.request(), |tx| outbox::claim(tx, self.at, &own)).await {
-            Ok(done) => done.answer.is_ok(),
+        match self.work.reserve(|tx| outbox::claim(tx, self.at, &own)).await {
+            Ok(permit) => permit,
             Err(StoreError::Unknown { .. }) => {
                 // It may yet be marked, until the transaction's deadline.
                 sleep(DEFAULT_DEADLINE).await;
                 self.end(&Outcome::NotTried, true).await;
-                false
+                None
             }
             Err(_) => {
                 self.rest().await;
-                false
+                None
             }
         }
     }

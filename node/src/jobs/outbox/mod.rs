@@ -7,14 +7,16 @@ mod attempt;
 mod lanes;
 mod metrics;
 mod post;
+mod rotation;
 
 use std::time::{Duration, Instant};
 
-use raft_store_core::{Abort, Freshness, StoreError, View};
+use raft_store_core::{Freshness, StoreError};
 use tokio::time::timeout;
-use woad_identity::outbox::{self, MessageKey, Turns};
+use woad_identity::outbox::{self, Kind, LimitChange, MessageKey, Priority, Turns};
 
 use super::{Job, Work};
+use rotation::QueueRotation;
 
 pub use lanes::MAILS_AT_ONCE;
 pub use metrics::OutboxMetrics;
@@ -22,13 +24,12 @@ pub use post::Post;
 
 /// Between two counts of what waits.
 const COUNT: Duration = Duration::from_secs(5);
-/// While more messages than this wait, notices and reminders do too: thousands may be due at once, and others need their links.
-const ROOM: usize = outbox::MAX_WAITING / 4;
 
 /// See the module.
 #[derive(Default)]
 pub(super) struct Outbox {
     counted: Option<Instant>,
+    rotation: QueueRotation,
 }
 
 impl Job for Outbox {
@@ -62,26 +63,37 @@ impl Outbox {
             work.store().transact(&work.request(), |tx| outbox::give_up(tx, &at)).await?;
             work.done();
         }
-        for message in due {
-            work.post.begin(work, message);
-        }
+        self.rotation.offer(due, |message| work.post.begin(work, message));
         if self.counted.is_none_or(|counted| counted.elapsed() >= COUNT) {
             self.counted = Some(Instant::now());
-            let request = work.request();
-            let count = work
-                .store()
-                .view(&request, Freshness::Local, |view| Ok((outbox::count(view)?, outbox::is_mail_stuck(view)?)));
-            let (counted, mail_stuck) = count.await?.answer;
-            work.metrics.outbox.count(&counted, mail_stuck);
-            work.store().transact(&work.request(), |tx| outbox::note_full(tx, &counted)).await?;
+            count(work).await?;
         }
         Ok(())
     }
 }
 
-/// Whether there is room for mails that nobody waits for.
-pub(super) fn has_room(view: &View<'_>) -> Result<bool, Abort> {
-    Ok(outbox::count(view)?.values().all(|of| of.waiting <= ROOM))
+/// Counts what waits, for the metrics and for the limits of the queues.
+async fn count(work: &Work) -> Result<(), StoreError> {
+    let request = work.request();
+    let found = work.store().view(&request, Freshness::Local, |view| {
+        Ok((outbox::count(view)?, outbox::is_mail_stuck(view)?, outbox::limit_changes(view)?))
+    });
+    let (counted, mail_stuck, changes) = found.await?.answer;
+    work.metrics.outbox.count(&counted, mail_stuck);
+    work.store().transact(&work.request(), |tx| outbox::renew_shared_limit(tx, &counted)).await?;
+    for change in changes {
+        work.store().transact(&work.request(), |tx| outbox::change_limit(tx, &change)).await?;
+        let LimitChange { queue, rejects } = change;
+        // Reminders reach their budget in normal operation, and logouts have none.
+        if let Some(rejects) = rejects.filter(|rejects| queue.kind == Kind::Mail && *rejects < Priority::Bulk) {
+            tracing::warn!(
+                realm = queue.realm,
+                priority = rejects.name(),
+                "so many emails of this realm wait that new ones of this priority are rejected; see woadctl mail list"
+            );
+        }
+    }
+    Ok(())
 }
 
 /// Settles messages whose sender ended without a word.
@@ -117,9 +129,10 @@ mod tests {
 
     use raft_store_core::memory::MemoryStore;
     use raft_store_core::{Table, Timestamp, TxDecision};
-    use woad_identity::outbox::{Content, Contents, Kind, Mail, State};
+    use woad_identity::outbox::{Content, Contents, Mail, State};
 
     use super::*;
+    use crate::leadership::Leadership;
 
     /// A store with a mail that waits.
     fn world() -> (Arc<MemoryStore>, Work, MessageKey) {
@@ -143,6 +156,15 @@ mod tests {
         let _ = timeout(Duration::from_secs(10), Outbox::default().round(&work)).await;
         let failed = work.metrics.steps(Outbox::NAME, "failed");
         assert!((9..=11).contains(&failed), "{failed} attempts in ten seconds");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_deposed_leader_begins_no_attempt() {
+        let (memory, work, at) = world();
+        let work = Work { leadership: Leadership::new(work.store().clone(), || false), ..work };
+        let _ = timeout(Duration::from_secs(3), Outbox::default().round(&work)).await;
+        let shown = memory.look(|view| outbox::show(view, &at, &work.caller())).unwrap().unwrap();
+        assert_eq!(shown.message.row.attempts, 0);
     }
 
     #[tokio::test]

@@ -15,11 +15,11 @@ use woad_outgoing::{MailServer, Outgoing};
 use super::attempt::Attempt;
 use super::lanes::Lanes;
 use crate::jobs::Work;
+use crate::jobs::fence::Egress;
 
 /// See the module. There is one for all the times that a node leads.
 pub struct Post {
-    pub(super) mail: Option<MailServer>,
-    pub(in crate::jobs) outgoing: Arc<Outgoing>,
+    pub(in crate::jobs) egress: Egress,
     /// Differs from that of the node's earlier processes.
     process: u64,
     lanes: Mutex<Lanes>,
@@ -36,8 +36,7 @@ impl Post {
     pub fn new(mail: Option<MailServer>, outgoing: Arc<Outgoing>) -> Self {
         let started = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         Self {
-            mail,
-            outgoing,
+            egress: Egress::new(mail, outgoing),
             process: u64::try_from(started.as_nanos()).unwrap_or_default(),
             lanes: Mutex::default(),
             ended: Notify::new(),
@@ -50,12 +49,12 @@ impl Post {
         Sender { node, process: self.process }
     }
 
-    /// Begins to send a message, if there is a place on the way to its receiver.
-    pub(super) fn begin(self: &Arc<Self>, work: &Work, message: Stored<outbox::Outbox>) {
-        let Ok(kind) = message.row.kind() else { return };
+    /// Begins to send a message, if there is a place on the way to its receiver. Returns whether it has begun.
+    pub(super) fn begin(self: &Arc<Self>, work: &Work, message: Stored<outbox::Outbox>) -> bool {
+        let Ok(kind) = message.row.kind() else { return false };
         let host = message.row.host().to_owned();
         if self.stop.is_cancelled() || !self.lanes.lock().enter(kind, &host, &message.key) {
-            return;
+            return false;
         }
         let (post, work) = (Arc::clone(self), work.clone());
         self.attempts.spawn(async move {
@@ -73,6 +72,7 @@ impl Post {
             }
             post.ended.notify_one();
         });
+        true
     }
 
     pub(super) fn is_idle(&self) -> bool {

@@ -8,12 +8,13 @@ mod send;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use raft_store_core::{Freshness, StoreError};
+use raft_store_core::{Freshness, Read as _};
 use tokio_util::task::AbortOnDropHandle;
 use woad_authorisation::event::{self, Key, Kind, Target};
 use woad_http::Pace;
 
 use super::{Job, Work};
+use crate::leadership::FenceError;
 use provision::Passes;
 
 /// What this leader knows of a receiver.
@@ -62,7 +63,7 @@ async fn serve(work: Work, key: Key, mut passes: Passes) -> Passes {
     while !work.is_over() {
         match turn(&work, &key, &mut passes).await {
             Ok(true) => pace.rest().await,
-            Ok(false) => break,
+            Ok(false) | Err(FenceError::NotLeader) => break,
             Err(error) => {
                 tracing::warn!(%error, realm = %key.0, receiver = key.1, "events were not sent; it is tried again");
                 work.failed();
@@ -74,13 +75,14 @@ async fn serve(work: Work, key: Key, mut passes: Passes) -> Passes {
 }
 
 /// Sends for a second or so, and moves the bookmark. Says whether there may be more.
-async fn turn(work: &Work, key: &Key, passes: &mut Passes) -> Result<bool, StoreError> {
-    let request = work.request();
-    let opened = work.store().view(&request, Freshness::Local, |view| {
+async fn turn(work: &Work, key: &Key, passes: &mut Passes) -> Result<bool, FenceError> {
+    // The local views of this turn are at least as new as this one, and each request is confirmed again.
+    let opened = work.confirm(|view| {
         let Some(target) = Target::open(view, key)? else { return Ok(None) };
-        Ok(Some((target.events(view)?, target, raft_store_core::Read::now(view))))
+        Ok(Some((target.events(view)?, target, view.now(), view.audit_head(key.0.as_str())?.count)))
     });
-    let Some((events, target, now)) = opened.await?.answer else { return Ok(false) };
+    let Some((events, target, now, last_event)) = opened.await?.0 else { return Ok(false) };
+    passes.begin_at(last_event);
     let attempt = match target.kind {
         Kind::Scim => provision::turn(work, (&target, now), &events, passes).await?,
         Kind::Webhook | Kind::Ssf => push::turn(work, &target, &events).await?,

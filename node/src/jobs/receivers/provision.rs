@@ -1,10 +1,11 @@
 //! Keeps a SCIM service up to date: the people whom events name at once, and everybody in passes between these.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use raft_store_core::{Freshness, StoreError, Timestamp};
 use tokio::time::Instant;
-use woad_authorisation::event::scim::{Outcome, Pass, Wanted};
+use woad_authorisation::event::scim::{Outcome, Pass};
 use woad_authorisation::event::{Attempt, Target, Told};
 use woad_identity::UserId;
 
@@ -24,9 +25,23 @@ pub(super) struct Passes {
     under_way: Option<(Pass, Option<Timestamp>)>,
     /// When the next one is due; `None`: at once.
     next: Option<Instant>,
+    /// The last event that existed when this leader first served the service.
+    inherited_until: Option<u64>,
+    /// The users that such events name and that were sent again already.
+    resent: BTreeSet<UserId>,
 }
 
 impl Passes {
+    /// Notes the realm's last event, if this is the first turn of this leader.
+    pub(super) fn begin_at(&mut self, last_event: u64) {
+        self.inherited_until.get_or_insert(last_event);
+    }
+
+    /// Whether a user must be sent whatever the ledger says: a previous leader may have acted on this event without recording it.
+    fn must_resend(&self, event: &Told, user: UserId) -> bool {
+        self.inherited_until.is_some_and(|until| event.position <= until) && !self.resent.contains(&user)
+    }
+
     pub(super) const fn is_under_way(&self) -> bool {
         self.under_way.is_some()
     }
@@ -36,7 +51,7 @@ impl Passes {
     }
 }
 
-/// Sends somebody if that is due. Says whether the service works.
+/// Sends somebody if that is due. Returns whether the turn can continue.
 async fn send(service: &Service<'_>, person: UserId, anew: bool, attempt: &mut Attempt) -> Result<bool, StoreError> {
     let Service { work, target } = service;
     let Some(task) =
@@ -44,18 +59,19 @@ async fn send(service: &Service<'_>, person: UserId, anew: bool, attempt: &mut A
     else {
         return Ok(true);
     };
-    if matches!(task.wanted, Wanted::Active(_)) {
-        work.store().transact(&work.request(), |tx| target.note(tx, &task, &Outcome::Begun)).await?;
-    }
+    work.store().transact(&work.request(), |tx| target.note(tx, &task, &Outcome::Begun)).await?;
     match service.run(&task).await {
         Ok(outcome) => {
             work.store().transact(&work.request(), |tx| target.note(tx, &task, &outcome)).await?;
             attempt.delivered += 1;
             work.done();
+            Ok(true)
         }
-        Err(why) => attempt.failure = Some(why),
+        Err(error) => {
+            attempt.failure = error.into_failure();
+            Ok(false)
+        }
     }
-    Ok(attempt.failure.is_none())
 }
 
 pub(super) async fn turn(
@@ -66,10 +82,12 @@ pub(super) async fn turn(
 ) -> Result<Attempt, StoreError> {
     let (service, mut attempt, began) = (Service { work, target }, Attempt::at(target), Instant::now());
     for event in events {
-        if let Some(person) = event.person()
-            && !send(&service, person, false, &mut attempt).await?
-        {
-            return Ok(attempt);
+        if let Some(person) = event.person() {
+            let resend = passes.must_resend(event, person);
+            if !send(&service, person, resend, &mut attempt).await? {
+                return Ok(attempt);
+            }
+            passes.resent.extend(resend.then_some(person));
         }
         attempt.position = event.position;
         passes.next = passes.next.filter(|_| !event.is_wide());
@@ -79,10 +97,8 @@ pub(super) async fn turn(
     }
     let is_full_due = target.bookmark.reconciled_ms + FULL_EVERY_MS <= now.0;
     if !passes.is_under_way() && (passes.is_due() || is_full_due) {
-        *passes = Passes {
-            under_way: Some((Pass::default(), is_full_due.then_some(now))),
-            next: Some(Instant::now() + EVERY),
-        };
+        passes.under_way = Some((Pass::default(), is_full_due.then_some(now)));
+        passes.next = Some(Instant::now() + EVERY);
     }
     let Some((pass, full)) = passes.under_way else { return Ok(attempt) };
     let (people, next) =

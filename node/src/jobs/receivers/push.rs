@@ -7,7 +7,7 @@ use raft_store_core::{Freshness, StoreError};
 use woad_authorisation::event::{Attempt, Kind, Message, Target, Told};
 use woad_outgoing::signature;
 
-use super::send::{TURN, headers, send, words};
+use super::send::{SendError, TURN, headers, send, words};
 use crate::jobs::Work;
 
 /// With those of the Standard Webhooks specification, for a webhook. Receivers compare the time with their own wall clock.
@@ -30,6 +30,11 @@ fn signed(target: &Target, message: &Message) -> HeaderMap {
     all
 }
 
+async fn post(work: &Work, target: &Target, message: Message) -> Result<(), SendError> {
+    let answer = send(work, target, (Method::POST, target.url()), signed(target, &message), message.body).await?;
+    if answer.status.is_success() { Ok(()) } else { Err(words(&answer).into()) }
+}
+
 pub(super) async fn turn(work: &Work, target: &Target, events: &[Told]) -> Result<Attempt, StoreError> {
     let (mut attempt, began, keys) = (Attempt::at(target), Instant::now(), &work.services.keys);
     for event in events {
@@ -38,23 +43,21 @@ pub(super) async fn turn(work: &Work, target: &Target, events: &[Told]) -> Resul
             .view(&work.request(), Freshness::Local, |view| target.message(view, keys, event))
             .await?
             .answer;
-        attempt.failure = match message {
-            Ok(None) => None,
-            Ok(Some(message)) => {
-                match send(work, (Method::POST, target.url()), signed(target, &message), message.body).await {
-                    Ok(answer) if answer.status.is_success() => {
-                        attempt.delivered += 1;
-                        work.done();
-                        None
-                    }
-                    Ok(answer) => Some(words(&answer)),
-                    Err(why) => Some(why),
-                }
-            }
-            Err(why) => Some(why.to_owned()),
+        let sent = match message {
+            Ok(None) => Ok(false),
+            Ok(Some(message)) => post(work, target, message).await.map(|()| true),
+            Err(why) => Err(why.to_owned().into()),
         };
-        if attempt.failure.is_some() {
-            break;
+        match sent {
+            Ok(false) => {}
+            Ok(true) => {
+                attempt.delivered += 1;
+                work.done();
+            }
+            Err(error) => {
+                attempt.failure = error.into_failure();
+                break;
+            }
         }
         attempt.position = event.position;
         if began.elapsed() >= TURN || work.is_over() {

@@ -7,7 +7,7 @@ use woad_authorisation::event::Target;
 use woad_authorisation::event::scim::{Outcome, Task, Wanted};
 use woad_outgoing::Answer;
 
-use super::send::{headers, send, words};
+use super::send::{SendError, headers, send, words};
 use crate::jobs::Work;
 
 /// Answers that are about this person. Any other failure is the service's, and everybody waits.
@@ -23,28 +23,29 @@ fn encoded(text: &str) -> String {
     utf8_percent_encode(text, NON_ALPHANUMERIC).to_string().replace("%2D", "-")
 }
 
-fn json(answer: &Answer) -> Result<Value, String> {
+fn json(answer: &Answer) -> Result<Value, SendError> {
     let body = serde_json::from_slice(&answer.body).ok().filter(Value::is_object);
-    body.filter(|_| answer.status.is_success()).ok_or_else(|| words(answer))
+    body.filter(|_| answer.status.is_success()).ok_or_else(|| words(answer).into())
 }
 
 fn id_of(resource: &Value) -> Option<String> {
     resource.get("id")?.as_str().filter(|id| (1..=256).contains(&id.len())).map(str::to_owned)
 }
 
-fn outcome(answer: &Answer, done: Outcome) -> Result<Outcome, String> {
+fn outcome(answer: &Answer, done: Outcome) -> Result<Outcome, SendError> {
     match answer.status {
         status if status.is_success() => Ok(done),
         status if REFUSALS.contains(&status) => Ok(Outcome::Refused(words(answer))),
-        _ => Err(words(answer)),
+        _ => Err(words(answer).into()),
     }
 }
 
 impl Service<'_> {
-    async fn ask(&self, method: Method, below: &str, body: Option<&Value>) -> Result<Answer, String> {
+    async fn ask(&self, method: Method, below: &str, body: Option<&Value>) -> Result<Answer, SendError> {
         let url = format!("{}/Users{below}", self.target.url().trim_end_matches('/'));
         send(
             self.work,
+            self.target,
             (method, &url),
             headers(self.target, "application/scim+json"),
             body.map(Value::to_string).unwrap_or_default(),
@@ -53,7 +54,7 @@ impl Service<'_> {
     }
 
     /// The id of the person whom we have sent before. Never by user name: that may be somebody else there.
-    async fn find(&self, task: &Task) -> Result<Option<String>, String> {
+    async fn find(&self, task: &Task) -> Result<Option<String>, SendError> {
         let filter = encoded(&format!("externalId eq \"{}\"", task.external_id));
         let answer = self.ask(Method::GET, &format!("?filter={filter}"), None).await?;
         // It can't search for that.
@@ -67,17 +68,17 @@ impl Service<'_> {
     }
 
     /// `None`: the service has nobody of this id.
-    async fn replace(&self, id: String, resource: &Value) -> Result<Option<Outcome>, String> {
+    async fn replace(&self, id: String, resource: &Value) -> Result<Option<Outcome>, SendError> {
         let answer = self.ask(Method::PUT, &format!("/{}", encoded(&id)), Some(resource)).await?;
         if answer.status == StatusCode::NOT_FOUND { Ok(None) } else { outcome(&answer, Outcome::Taken(id)).map(Some) }
     }
 
-    async fn create(&self, task: &Task, resource: &Value) -> Result<Outcome, String> {
+    async fn create(&self, task: &Task, resource: &Value) -> Result<Outcome, SendError> {
         let answer = self.ask(Method::POST, "", Some(resource)).await?;
         if answer.status.is_success() {
             return id_of(&json(&answer)?)
                 .map(Outcome::Taken)
-                .ok_or_else(|| format!("{}, without an id", answer.status));
+                .ok_or_else(|| format!("{}, without an id", answer.status).into());
         }
         if answer.status == StatusCode::CONFLICT
             && let Some(id) = self.find(task).await?
@@ -89,7 +90,7 @@ impl Service<'_> {
     }
 
     /// By GET and PUT, which every service has. Whoever has left gets none of their newer data there.
-    async fn switch_off(&self, id: String) -> Result<Outcome, String> {
+    async fn switch_off(&self, id: String) -> Result<Outcome, SendError> {
         let answer = self.ask(Method::GET, &format!("/{}", encoded(&id)), None).await?;
         if answer.status == StatusCode::NOT_FOUND {
             return Ok(Outcome::Absent);
@@ -104,7 +105,7 @@ impl Service<'_> {
     }
 
     /// What became of the person, or why the service does not work.
-    pub(super) async fn run(&self, task: &Task) -> Result<Outcome, String> {
+    pub(super) async fn run(&self, task: &Task) -> Result<Outcome, SendError> {
         let known = match &task.remote_id {
             // An earlier attempt may have arrived.
             Some(id) if id.is_empty() => self.find(task).await?,

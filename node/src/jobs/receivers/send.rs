@@ -25,15 +25,42 @@ pub(super) fn headers(target: &Target, media: &'static str) -> HeaderMap {
     headers
 }
 
-/// The answer, whatever its status, or why there was none.
+/// Why a receiver did not accept a request.
+pub(super) enum SendError {
+    /// The request was not sent: this node could not confirm that it leads, or the receiver has changed since it was read. This
+    /// is no failure of the receiver.
+    Fenced,
+    /// The receiver could not be reached, or responded with this error.
+    Receiver(String),
+}
+
+impl From<String> for SendError {
+    fn from(reason: String) -> Self {
+        Self::Receiver(reason)
+    }
+}
+
+impl SendError {
+    /// The failure to record for the receiver, if it has one.
+    pub(super) fn into_failure(self) -> Option<String> {
+        match self {
+            Self::Fenced => None,
+            Self::Receiver(reason) => Some(reason),
+        }
+    }
+}
+
+/// Sends one request after a quorum has confirmed that `target` is current. Returns the response, whatever its status.
 pub(super) async fn send(
     work: &Work,
+    target: &Target,
     (method, url): (Method, &str),
     headers: HeaderMap,
     body: String,
-) -> Result<Answer, String> {
+) -> Result<Answer, SendError> {
+    let Ok((true, permit)) = work.confirm(|view| target.is_current(view)).await else { return Err(SendError::Fenced) };
     let call = Call { method, url, headers, body: body.into(), longest: LONGEST, trust: Trust::default() };
-    work.post.outgoing.call(Purpose::Receivers, call).await.map_err(|error| error.to_string())
+    permit.call(Purpose::Receivers, call).await.map_err(|error| error.to_string().into())
 }
 
 /// The status and first line of an answer; of a SCIM error, its detail.

@@ -6,7 +6,7 @@ use serde_json::json;
 use super::attempt::{finish, write};
 use super::content::Content;
 use super::put::{NewMessage, OutboxError, end_ms, put};
-use super::record::{Contents, MessageByTopic, MessageKey, Outbox, SealedContent, State, StoredMessage};
+use super::record::{Contents, MessageByTopic, MessageKey, Outbox, Priority, SealedContent, State, StoredMessage};
 use crate::access::Caller;
 use crate::domain_error::{Class, Refusal};
 use crate::ids::MessageId;
@@ -42,7 +42,7 @@ impl Refusal for DecideError {
 /// Inner: see [`OutboxError`]; nothing is written then.
 pub fn test(tx: &mut Tx<'_>, content: &Content, random: [u8; 10], caller: &Caller) -> Decided<MessageId, OutboxError> {
     caller.may_operate()?;
-    let new = NewMessage { about: "test", content, topic: "", valid_until: None };
+    let new = NewMessage { about: "test", content, priority: Priority::Urgent, topic: "", valid_until: None };
     let id = match put(tx, None, &new, random)?.into_inner() {
         Ok(id) => id,
         Err(error) => return refuse(error),

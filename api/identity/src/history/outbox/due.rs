@@ -2,22 +2,20 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Read, Tx, TxDecision, View};
+use raft_store_core::{Abort, Read, View};
 
 use super::attempt::{Sender, is_interrupted};
-use super::put::MAX_WAITING;
+use super::queue::{self, MessagesByQueue, Queue};
 use super::record::{
-    Kind, Message, MessageKey, MessagesByTurn, Outbox, State, StoredMessage, UnsettledByState, UnsettledMessages,
-    WaitingMessages, is_there,
+    Kind, MessageKey, MessagesByTurn, State, StoredMessage, UnsettledByState, UnsettledMessages, WaitingMessages,
+    is_there,
 };
 use crate::ids::MessageId;
 
-/// Messages for one receiver that are looked at together: more than may be sent to it at once.
+/// Messages of one queue and priority that are read together: more than may be sent to one destination at once.
 const PAGE: usize = 16;
 /// Interrupted attempts that are settled together.
 const STEP: usize = 64;
-/// How long the notice counts that the outbox is full. The job renews it as long as that is so.
-const NOTICE_MS: u64 = 30_000;
 /// How long a mail may wait that no mail server has seen.
 const PATIENCE_MS: u64 = 5 * 60_000;
 /// How long one may wait that the mail server has put off: some do so with every first mail.
@@ -26,38 +24,58 @@ const PATIENCE_PUT_OFF_MS: u64 = 3_600_000;
 /// Messages whose time has come.
 #[derive(Clone, Debug, Default)]
 pub struct Turns {
-    /// To be sent, the first ones for each receiver.
+    /// To be sent: the first ones of each queue and priority, each in the order of their turn.
     pub due: Vec<StoredMessage>,
     /// To be [given up](super::give_up).
     pub over: Vec<MessageKey>,
 }
 
-/// The messages whose time has come. A receiver for whom many wait hides no other.
+impl Turns {
+    fn add(&mut self, page: Vec<StoredMessage>, now: u64) {
+        for stored in page.into_iter().filter(|stored| stored.row.next_ms <= now) {
+            if stored.row.ends_ms <= now {
+                self.over.push(stored.key);
+            } else {
+                self.due.push(stored);
+            }
+        }
+    }
+}
+
+/// The messages whose time has come. A long queue hides no other, and no more urgent message of its own.
 ///
 /// # Errors
 /// When storage fails.
 pub fn turns(view: &View<'_>) -> Result<Turns, Abort> {
+    if !queue::is_indexed(view)? {
+        return turns_by_destination(view);
+    }
+    let (mut turns, now) = (Turns::default(), view.now().0);
+    for head in queue::heads(view)? {
+        if head.row.is(State::Waiting) && head.row.next_ms <= now {
+            let prefix = (Queue::of(&head.key, &head.row)?.to_key(), head.row.priority().stored());
+            turns.add(view.page_index::<MessagesByQueue>(&prefix, None, PAGE)?, now);
+        }
+    }
+    Ok(turns)
+}
+
+/// The same while there is no index of queues: realms and priorities share each destination's turns.
+fn turns_by_destination(view: &View<'_>) -> Result<Turns, Abort> {
     let mut turns = Turns::default();
     if !is_there(view) {
         return Ok(turns);
     }
     let now = view.now().0;
-    // Behind the last message for a receiver lies the first one for the next.
+    // Behind the last message for a destination lies the first one for the next.
     let mut behind: Option<(u8, String, u64)> = None;
     let last = (String::new(), MessageId([0xff; 16]));
     loop {
         let after = behind.as_ref().map(|key| (key, &last));
-        let next = view.page_index::<MessagesByTurn>(&(), after, 1)?;
-        let Some(first) = next.into_iter().next() else { return Ok(turns) };
+        let Some(first) = view.page_index::<MessagesByTurn>(&(), after, 1)?.pop() else { return Ok(turns) };
         let lane = (first.row.kind()?.stored(), first.row.host().to_owned());
         if first.row.next_ms <= now {
-            let page = view.page_index::<MessagesByTurn>(&lane, None, PAGE)?;
-            let (over, due): (Vec<_>, Vec<_>) = page
-                .into_iter()
-                .filter(|stored| stored.row.next_ms <= now)
-                .partition(|stored| stored.row.ends_ms <= now);
-            turns.due.extend(due);
-            turns.over.extend(over.into_iter().map(|stored| stored.key));
+            turns.add(view.page_index::<MessagesByTurn>(&lane, None, PAGE)?, now);
         }
         behind = Some((lane.0, lane.1, u64::MAX));
     }
@@ -120,32 +138,4 @@ pub fn is_mail_stuck(view: &View<'_>) -> Result<bool, Abort> {
         let patience = if stored.row.put_off == 0 { PATIENCE_MS } else { PATIENCE_PUT_OFF_MS };
         stored.row.created_ms.saturating_add(patience) <= now
     }))
-}
-
-/// Whether [`MAX_WAITING`] messages wait, so that no more are taken.
-///
-/// # Errors
-/// When storage fails.
-pub fn is_full(read: &impl Read) -> Result<bool, Abort> {
-    Ok(is_there(read) && read.get::<Outbox>(&full_notice())?.is_some())
-}
-
-/// Where it stands that the outbox is full. Every message that is written looks there: counting would have all of them wait for
-/// each other.
-pub(super) fn full_notice() -> MessageKey {
-    (String::new(), MessageId([0; 16]))
-}
-
-/// Has new messages refused for a while, if as many wait as may. To be called every few seconds.
-///
-/// # Errors
-/// When storage fails.
-pub fn note_full(tx: &mut Tx<'_>, counted: &BTreeMap<Kind, InOutbox>) -> Result<TxDecision<bool>, Abort> {
-    if counted.values().map(|of| of.waiting + of.in_doubt).sum::<usize>() < MAX_WAITING {
-        return Ok(TxDecision::NoWrite(false));
-    }
-    let row = Message { kept_until_ms: tx.now().plus_ms(NOTICE_MS).0, ..Message::default() };
-    // Cannot fail with `Taken`: it has no topic.
-    let _ = tx.put::<Outbox>(full_notice(), row)?;
-    Ok(TxDecision::Commit(true))
 }

@@ -5,8 +5,8 @@ use std::cmp::Reverse;
 use raft_store_core::{Abort, Read, View};
 
 use super::content::{self, Content};
-use super::due::full_notice;
 use super::record::{Kind, Message, MessageKey, Outbox, State, StoredMessage, is_there};
+use super::shared_limit;
 use crate::access::Caller;
 use crate::ids::MessageId;
 use crate::realm;
@@ -60,7 +60,7 @@ pub fn find(read: &impl Read, id: MessageId) -> Result<Option<MessageKey>, Abort
     let realms = realm::list(read)?.into_iter().map(|realm| realm.key.to_string());
     for realm in std::iter::once(String::new()).chain(realms) {
         let at = (realm, id);
-        if at != full_notice() && read.get::<Outbox>(&at)?.is_some() {
+        if at != shared_limit::key() && read.get::<Outbox>(&at)?.is_some() {
             return Ok(Some(at));
         }
     }

@@ -4,6 +4,8 @@
 //! leads. It has one id for all attempts. What it says is sealed, since mails have links that are as good as passwords,
 //! and is deleted once it is delivered; for whom it was and what became of it stays for [`KEPT`].
 //!
+//! Each realm has a [`Queue`] for each destination, with a [budget](Priority::budget) for each [`Priority`].
+//!
 //! # What a crash leaves unknown
 //!
 //! Before anything is sent that can't be taken back, the message is marked as [under way](State::UnderWay), by which process
@@ -13,23 +15,34 @@
 //! restored: it may have been sent since, and a copy that is made for a trial must send nothing to anybody.
 
 mod attempt;
+mod budget;
 mod content;
 mod decide;
 mod due;
 mod list;
 mod put;
+mod queue;
 mod record;
+mod shared_limit;
 
+#[cfg(test)]
+mod budget_test;
 #[cfg(test)]
 mod tests;
 
 pub use attempt::{NotDue, Outcome, Sender, claim, end, give_up, resolve};
+pub use budget::{
+    LimitChange, MAX_WAITING, MAX_WAITING_FOR_BULK, MAX_WAITING_FOR_NOTICES, QueueLimit, QueueLimits, change_limit,
+    has_room_for_email, limit_changes, rejects,
+};
 pub use content::{Content, Logout, Mail, Webhook};
 pub use decide::{DecideError, discard, retry, test};
-pub use due::{InOutbox, Turns, count, interrupted, is_full, is_mail_stuck, note_full, turns};
+pub use due::{InOutbox, Turns, count, interrupted, is_mail_stuck, turns};
 pub use list::{Shown, find, list, show};
-pub use put::{MAX_CONTENT_BYTES, MAX_WAITING, NewMessage, OutboxError, put};
+pub use put::{MAX_CONTENT_BYTES, NewMessage, OutboxError, put};
+pub use queue::{MessagesByQueue, Queue};
 pub use record::{
-    Contents, KEPT, Kind, LIFE, Message, MessageByTopic, MessageKey, MessagesByTurn, Outbox, State, UnsettledByState,
-    UnsettledMessages, WaitingMessages,
+    Contents, KEPT, Kind, LIFE, Message, MessageByTopic, MessageKey, MessagesByTurn, Outbox, Priority, State,
+    UnsettledByState, UnsettledMessages, WaitingMessages,
 };
+pub use shared_limit::renew_shared_limit;

@@ -1,17 +1,16 @@
 //! Writing a message, in the transaction of what causes it.
 
-use raft_store_core::{Read as _, Timestamp, Tx, TxDecision};
+use raft_store_core::{Read as _, Table as _, Timestamp, Tx, TxDecision};
 
 use super::attempt::finish;
+use super::budget::{QueueLimits, rejects};
 use super::content::Content;
-use super::due::is_full;
-use super::record::{LIFE, Message, MessageByTopic, MessageKey, Outbox, State};
+use super::queue::Queue;
+use super::record::{LIFE, Message, MessageByTopic, MessageKey, Outbox, Priority, State};
 use crate::domain_error::{Class, Refusal};
 use crate::ids::{MessageId, RealmId};
 use crate::{Decided, refuse};
 
-/// Messages that may wait. A mail server that is down must not fill the disks.
-pub const MAX_WAITING: usize = 10_000;
 /// Bytes that a message may say: a transaction has room for a few of them beside what causes them.
 pub const MAX_CONTENT_BYTES: usize = 64 * 1024;
 
@@ -22,6 +21,8 @@ pub struct NewMessage<'a> {
     pub about: &'a str,
     /// What it says.
     pub content: &'a Content,
+    /// How urgent it is.
+    pub priority: Priority,
     /// Takes the place of a waiting message of the same realm and topic, as a newer reminder does; empty: of none.
     pub topic: &'a str,
     /// When it may no longer be sent, because a link in it has ended; `None`: always.
@@ -31,7 +32,7 @@ pub struct NewMessage<'a> {
 /// Why no message was written.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum OutboxError {
-    /// [`MAX_WAITING`] messages wait.
+    /// Its queue has reached the [budget](Priority::budget) for its priority.
     #[error("too many messages wait to be sent; woadctl mail list shows why")]
     Full,
     /// It says more than [`MAX_CONTENT_BYTES`].
@@ -76,16 +77,7 @@ pub fn put(
         Ok(to) => to,
         Err(error) => return refuse(error),
     };
-    if is_full(tx)? {
-        return refuse(OutboxError::Full);
-    }
     let now = tx.now();
-    let realm = realm.map_or_else(String::new, RealmId::to_string);
-    if !new.topic.is_empty()
-        && let Some(older) = tx.find::<MessageByTopic>(&(realm.clone(), new.topic.to_owned()))?
-    {
-        finish(tx, older, State::Replaced, None)?;
-    }
     let valid_until_ms = new.valid_until.map_or(0, |until| until.0);
     let row = Message {
         kind: new.content.kind().stored().into(),
@@ -98,9 +90,18 @@ pub fn put(
         valid_until_ms,
         since_ms: now.0,
         topic: new.topic.to_owned(),
+        priority: if tx.level() < QueueLimits::SINCE { 0 } else { new.priority.stored().into() },
         ..Message::default()
     };
-    let at: MessageKey = (realm, MessageId::at(now, random));
+    let at: MessageKey = (realm.map_or_else(String::new, RealmId::to_string), MessageId::at(now, random));
+    if rejects(tx, &Queue::of(&at, &row)?, new.priority)? {
+        return refuse(OutboxError::Full);
+    }
+    if !new.topic.is_empty()
+        && let Some(older) = tx.find::<MessageByTopic>(&(at.0.clone(), new.topic.to_owned()))?
+    {
+        finish(tx, older, State::Replaced, None)?;
+    }
     new.content.write(tx, &at)?;
     // Cannot fail with `Taken`: the older message of the topic waits no more.
     let _ = tx.put::<Outbox>(at.clone(), row)?;

@@ -6,6 +6,7 @@ use raft_store_core::{
     Abort, Index, IndexId, Level, Read, Set, SetId, Stored, Table, TableId, Through, Timestamp, Unique,
 };
 
+use super::queue::MessagesByQueue;
 use crate::ids::MessageId;
 use crate::tables;
 
@@ -85,6 +86,21 @@ stored! {
     }
 }
 
+stored! {
+    /// How urgent a message is, the most urgent first. It decides the order of sending, and the share of its
+    /// [queue](super::Queue) that the message may use.
+    Priority "priority of a message" {
+        /// It takes access away, as a logout does. Never rejected.
+        Revocation 1 "revocation",
+        /// A request caused it and a user waits for it, as for a password link.
+        Urgent 2 "urgent",
+        /// A job wrote it about a change of an account or a client.
+        Notice 3 "notice",
+        /// A reminder, which may go to a whole realm.
+        Bulk 4 "bulk",
+    }
+}
+
 impl Kind {
     /// How long after an attempt began the process that made it counts as ended: longer than an attempt may take.
     pub(super) const fn patience_ms(self) -> u64 {
@@ -147,6 +163,9 @@ pub struct Message {
     /// without a mail server nobody should wait for hours because it then asks to come back in a minute.
     #[prost(uint32, tag = "16")]
     pub put_off: u32,
+    /// A [`Priority`]; zero if it was written below [`Level::RELEASE_0_4`].
+    #[prost(uint32, tag = "17")]
+    pub priority: u32,
 }
 
 impl Message {
@@ -166,6 +185,12 @@ impl Message {
         State::from_stored(self.state)
     }
 
+    /// How urgent it is. A message that was stored without a priority takes the middle one.
+    #[must_use]
+    pub fn priority(&self) -> Priority {
+        Priority::from_stored(self.priority).unwrap_or(Priority::Notice)
+    }
+
     pub(super) const fn is(&self, state: State) -> bool {
         self.state == state.stored() as u32
     }
@@ -176,7 +201,7 @@ impl Message {
         if self.kind == u32::from(Kind::Mail.stored()) { "" } else { &self.to }
     }
 
-    fn kind_byte(&self) -> u8 {
+    pub(super) fn kind_byte(&self) -> u8 {
         u8::try_from(self.kind).unwrap_or_default()
     }
 }
@@ -191,7 +216,7 @@ pub struct Outbox;
 impl Table for Outbox {
     type Key = MessageKey;
     type Row = Message;
-    type Indexes = (MessagesByTurn, UnsettledByState, MessageByTopic);
+    type Indexes = (MessagesByTurn, UnsettledByState, MessageByTopic, MessagesByQueue);
     type Sets = (WaitingMessages, UnsettledMessages);
     const ID: TableId = tables::OUTBOX;
     const NAME: &'static str = "outbox";

@@ -28,7 +28,7 @@ fn write(world: &World, content: &Content, topic: &str) -> Result<MessageKey, Ou
     let revision = world.revision().0.to_be_bytes();
     let mut random = [0; 10];
     random[2..].copy_from_slice(&revision);
-    let new = NewMessage { about: "test", content, topic, valid_until: None };
+    let new = NewMessage { about: "test", content, priority: Priority::Urgent, topic, valid_until: None };
     world.decided(|tx| put(tx, Some(&vo()), &new, random)).map(|id| ("vo".to_owned(), id))
 }
 
@@ -203,20 +203,6 @@ fn mails_that_do_not_get_out_are_noticed() {
 }
 
 #[test]
-fn a_full_outbox_takes_no_more() {
-    let world = World::new();
-    write(&world, &mail("ann@example.org"), "").unwrap();
-    let counted = world.store.look(count).unwrap();
-    assert_eq!(counted[&Kind::Mail], InOutbox { waiting: 1, in_doubt: 0 });
-    assert!(!world.store.run(|tx| note_full(tx, &counted)).unwrap());
-    let full = [(Kind::Mail, InOutbox { waiting: MAX_WAITING - 1, in_doubt: 1 })].into();
-    assert!(world.store.run(|tx| note_full(tx, &full)).unwrap());
-    assert_eq!(write(&world, &mail("ben@example.org"), ""), Err(OutboxError::Full));
-    world.pass(30);
-    assert!(write(&world, &mail("ben@example.org"), "").is_ok(), "nobody says so any more");
-}
-
-#[test]
 fn operators_decide_and_nobody_else() {
     let world = World::new();
     let at = write(&world, &mail("ann@example.org"), "").unwrap();
@@ -243,7 +229,13 @@ fn a_link_that_has_ended_is_sent_to_nobody() {
     let world = World::new();
     let content = mail("ann@example.org");
     let until = START.plus_ms(60_000);
-    let new = NewMessage { about: "test", content: &content, topic: "", valid_until: Some(until) };
+    let new = NewMessage {
+        about: "test",
+        content: &content,
+        priority: Priority::Urgent,
+        topic: "",
+        valid_until: Some(until),
+    };
     let id = world.decided(|tx| put(tx, Some(&vo()), &new, [1; 10])).unwrap();
     world.pass(60);
     let over = world.store.look(turns).unwrap().over;
@@ -304,7 +296,7 @@ fn an_older_cluster_has_to_be_raised_first() {
     let before = Position { level: Level(2), ..Position::default() };
     world.store.kv().write(Batch { writes: vec![before.write()] }).unwrap();
     let content = mail("ann@example.org");
-    let new = NewMessage { about: "test", content: &content, topic: "", valid_until: None };
+    let new = NewMessage { about: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until: None };
     let done = world.store.run(|tx| put(tx, None, &new, [1; 10]));
     assert!(matches!(done, Err(StoreError::Level(_))), "{done:?}");
     assert!(turns_of(&world).is_empty());
@@ -330,6 +322,7 @@ fn bytes_of_the_record() {
         kept_until_ms: 11,
         topic: "reminder".into(),
         put_off: 12,
+        priority: 0,
     };
     compare("outbox.txt", &format!("message: {}\n", hex(&message.encode_to_vec())));
 }

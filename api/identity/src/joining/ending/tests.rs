@@ -105,12 +105,12 @@ fn whoever_left_before_there_was_a_grace_stays_out() {
 
 #[test]
 fn a_stage_lasts_until_its_day_and_as_long_as_its_mail_promised() {
-    use crate::outbox::{Content, Mail, NewMessage, Outbox, State, put};
+    use crate::outbox::{Content, Mail, NewMessage, Outbox, Priority, State, put};
 
     let world = World::new();
     let mail = Mail { to: "mira@example.org".into(), subject: "End".into(), text: "Soon.".into(), html: String::new() };
     let content = Content::Mail(mail);
-    let new = NewMessage { about: "test", content: &content, topic: "", valid_until: None };
+    let new = NewMessage { about: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until: None };
     let message = world.decided(|tx| put(tx, Some(&vo()), &new, [0; 10])).unwrap();
     let until = START.0 + 2 * DAY_MS;
     let ending = Ending::new(Stage::PendingSuspension, Cause::EndDate, START.0);

@@ -11,7 +11,7 @@ use crate::golden::{compare, hex};
 use crate::ids::{RequestId, UserId};
 use crate::link::OneTimeLinks;
 use crate::opaque::TokenHash;
-use crate::outbox::{Content, Mail, NewMessage, Outbox};
+use crate::outbox::{Content, Mail, NewMessage, Outbox, Priority};
 use crate::people::user::erasure_test::put_all;
 use crate::refusal::{self, RefusalKind, Refusals, Run};
 use crate::registration::{RegistrationRequest, RegistrationRequests};
@@ -120,7 +120,7 @@ pub(super) fn world() -> World {
         event::record(tx, &chain, "registration.confirm", &applied, Value::Null, &stranger).unwrap();
         let mail = Mail { to: "mvogt@example.org".into(), subject: "Hello".into(), ..Mail::default() };
         let (content, valid_until) = (Content::Mail(mail), None);
-        let new = NewMessage { about: "test", content: &content, topic: "", valid_until };
+        let new = NewMessage { about: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until };
         outbox::put(tx, Some(&realm), &new, [3; 10]).unwrap().into_inner().unwrap();
         let one_time =
             link::OneTimeLink { user: MIRA.0.to_vec(), expires_ms: u64::MAX, ..link::OneTimeLink::default() };

@@ -205,6 +205,6 @@ shown! {
     GroupRequest { group, notes, reason, created_ms, changed_ms, reminded_ms, kept_until_ms, - person state }
     Message {
         to, about, created_ms, next_ms, ends_ms, valid_until_ms, attempts, answer, since_ms, kept_until_ms, topic,
-        - kind state node process put_off
+        - kind state node process put_off priority
     }
 }

@@ -9,7 +9,7 @@ use super::record::SHOWN;
 use super::shown::Shown as _;
 use super::*;
 use crate::ids::UserId;
-use crate::outbox::{self, Content, Mail, NewMessage};
+use crate::outbox::{self, Content, Mail, NewMessage, Priority};
 use crate::password;
 use crate::people::user::erasure_test::put_all;
 use crate::people::user::golden_test::whole_user;
@@ -86,7 +86,8 @@ fn whoever_writes_down_anothers_address_does_not_learn_which_mails_went_there() 
     person(&world, MIRA, "mira", None);
     for (to, random) in [("mira@example.org", 1), ("carl@example.org", 2)] {
         let content = Content::Mail(Mail { to: to.into(), subject: "Hello".into(), ..Mail::default() });
-        let new = NewMessage { about: "test", content: &content, topic: "", valid_until: None };
+        let new =
+            NewMessage { about: "test", content: &content, priority: Priority::Urgent, topic: "", valid_until: None };
         world.decided(|tx| outbox::put(tx, Some(&vo()), &new, [random; 10])).unwrap();
     }
     let told = || {

@@ -3,31 +3,35 @@
 use raft_store_core::{Abort, Read as _, Table as _, Tx, TxDecision, View};
 
 use super::record::{LogoutsDue, SessionClients, get, put};
-use crate::client;
 use crate::ids::{ClientId, RealmId, UserId};
-use crate::outbox::{self, Content, Logout, NewMessage, OutboxError};
+use crate::outbox::{self, Content, Logout, NewMessage, Priority};
+use crate::{client, realm};
 
 /// Messages that one transaction writes.
 const AT_ONCE: u8 = 16;
 /// For how long a client that does not answer is tried, in ms. Its messages must not fill the outbox for days.
 const TRIED_MS: u64 = 8 * 3_600_000;
 
-/// At most `limit` people of whose sign-out a client is yet to be told.
+/// The users of whose sign-out a client is yet to be notified, at most `limit` for each realm, so that realms take turns.
 ///
 /// # Errors
 /// When storage fails.
 pub fn due(view: &View<'_>, limit: usize) -> Result<Vec<(RealmId, UserId)>, Abort> {
-    if view.level() < SessionClients::SINCE {
-        return Ok(Vec::new());
+    let mut due = Vec::new();
+    if view.level() < SessionClients::SINCE || view.count_index::<LogoutsDue>(&(), 1)? == 0 {
+        return Ok(due);
     }
-    Ok(view.page_index::<LogoutsDue>(&(), None, limit)?.into_iter().map(|stored| stored.key).collect())
+    for realm in realm::list(view)? {
+        due.extend(view.page_index::<LogoutsDue>(&realm.key, None, limit)?.into_iter().map(|stored| stored.key));
+    }
+    Ok(due)
 }
 
-/// Writes the next messages about one of them. `random` is fresh. `false`: the outbox is full, and they have to wait.
+/// Writes the next messages about one of them. `random` is fresh. No backlog in the outbox holds them back.
 ///
 /// # Errors
 /// When storage fails.
-pub fn tell(tx: &mut Tx<'_>, at: &(RealmId, UserId), mut random: [u8; 10]) -> Result<TxDecision<bool>, Abort> {
+pub fn tell(tx: &mut Tx<'_>, at: &(RealmId, UserId), mut random: [u8; 10]) -> Result<TxDecision<()>, Abort> {
     let mut all = get(tx, at)?;
     for number in 0..AT_ONCE {
         let Some(one) = all.iter().position(|one| one.ended).map(|place| all.remove(place)) else { break };
@@ -41,14 +45,13 @@ pub fn tell(tx: &mut Tx<'_>, at: &(RealmId, UserId), mut random: [u8; 10]) -> Re
             name_id: one.name_id,
         });
         let valid_until = Some(tx.now().plus_ms(TRIED_MS));
-        let new = NewMessage { about: "logout", content: &content, topic: "", valid_until };
+        let new =
+            NewMessage { about: "logout", content: &content, priority: Priority::Revocation, topic: "", valid_until };
         let [.., last] = &mut random;
         *last = number;
         // A client that is gone, or no longer wants to be told, has no address; nothing is written for it.
-        if outbox::put(tx, Some(&at.0), &new, random)?.into_inner() == Err(OutboxError::Full) {
-            return Ok(TxDecision::NoWrite(false));
-        }
+        let _without_address = outbox::put(tx, Some(&at.0), &new, random)?.into_inner();
     }
     put(tx, at, all)?;
-    Ok(TxDecision::Commit(true))
+    Ok(TxDecision::Commit(()))
 }

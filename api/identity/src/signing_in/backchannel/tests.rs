@@ -39,7 +39,7 @@ fn messages(flow: &Flow) -> Vec<Logout> {
     let store = &flow.world.store;
     while let Some(at) = store.look(|view| due(view, 1)).unwrap().pop() {
         let random = flow.draw();
-        assert!(store.run(|tx| tell(tx, &at, random)).unwrap());
+        store.run(|tx| tell(tx, &at, random)).unwrap();
     }
     let all = store.look(|view| {
         let waiting = outbox::list(view, Kind::Webhook, &[State::Waiting], 99, &root())?;

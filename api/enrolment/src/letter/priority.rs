@@ -1,0 +1,53 @@
+//! How urgent each kind of email is.
+
+use woad_identity::outbox::Priority;
+
+use super::kind::Letter;
+
+impl Letter {
+    /// Its priority in the outbox.
+    #[must_use]
+    pub const fn priority(self) -> Priority {
+        match self {
+            // One request causes one of these. The last two tell administrators that something has stopped, and are rare.
+            Self::ForgottenPassword
+            | Self::FactorConfirm
+            | Self::AddressConfirm
+            | Self::AddressChanged
+            | Self::AccountCreated
+            | Self::RegistrationConfirm
+            | Self::RegistrationKnown
+            | Self::RegistrationApproved
+            | Self::RegistrationRefused
+            | Self::RegistrationSimilar
+            | Self::GroupApproved
+            | Self::GroupRefused
+            | Self::Invitation
+            | Self::InvitationClaimed
+            | Self::InvitationAllowed
+            | Self::ReceiverOff
+            | Self::EndsWaiting => Priority::Urgent,
+            // Security notices, and the emails that a suspension waits for or comes with.
+            Self::PasswordChanged
+            | Self::FactorsChanged
+            | Self::NewBrowser
+            | Self::AccountSuspended
+            | Self::AccountRestored
+            | Self::AccountKind
+            | Self::ClientStatus
+            | Self::RequestsWaiting
+            | Self::AccountInGrace
+            | Self::AccountUnused
+            | Self::AccountEnded
+            | Self::AccountRemoved
+            | Self::ClientUnused
+            | Self::ClientEnded => Priority::Notice,
+            Self::GroupRequestsOld
+            | Self::MembershipEnds
+            | Self::MembershipsEnd
+            | Self::RulesToSign
+            | Self::RulesSignatureEnds
+            | Self::AccountEnds => Priority::Bulk,
+        }
+    }
+}

@@ -1,0 +1,144 @@
+//! How many messages a [`Queue`] accepts, by priority.
+//!
+//! Counting a queue in each transaction would make all its writers conflict. So the leader counts every few seconds, and stores a
+//! limit for each queue that has passed a budget; writers read only that limit. A queue can therefore exceed a budget by what is
+//! written between two counts. Jobs, which write fastest, also ask [`has_room_for_email`] before each step.
+
+use std::collections::BTreeMap;
+
+use raft_store_core::{Abort, Level, Read, Table, TableId, Tx, TxDecision, View};
+
+use super::queue::{self, MessagesByQueue, Queue, QueueKey};
+use super::record::{Kind, MessagesByTurn, Priority, is_there};
+use super::shared_limit;
+use crate::ids::RealmId;
+use crate::tables;
+
+/// The length at which a queue rejects urgent messages. A mail server that is down must not fill the disks.
+pub const MAX_WAITING: usize = 10_000;
+/// The length at which a queue rejects notices, so that suspending a whole realm leaves room for password links.
+pub const MAX_WAITING_FOR_NOTICES: usize = MAX_WAITING / 2;
+/// The length at which a queue rejects reminders.
+pub const MAX_WAITING_FOR_BULK: usize = MAX_WAITING / 4;
+
+impl Priority {
+    /// The queue length at which messages of this priority are rejected. Logouts have no budget: each replaces a stored entry of
+    /// about its own size, and is given up after some hours.
+    #[must_use]
+    pub const fn budget(self) -> Option<usize> {
+        match self {
+            Self::Revocation => None,
+            Self::Urgent => Some(MAX_WAITING),
+            Self::Notice => Some(MAX_WAITING_FOR_NOTICES),
+            Self::Bulk => Some(MAX_WAITING_FOR_BULK),
+        }
+    }
+
+    /// The most urgent priority that a queue of this length rejects.
+    fn first_rejected_at(length: usize) -> Option<Self> {
+        Self::ALL.iter().copied().find(|priority| priority.budget().is_some_and(|budget| length >= budget))
+    }
+}
+
+/// The limit of a queue that has passed a budget.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct QueueLimit {
+    /// A [`Priority`]: the queue rejects it and all less urgent ones.
+    #[prost(uint32, tag = "1")]
+    pub rejects: u32,
+}
+
+/// Limits by queue. A queue without one accepts everything.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct QueueLimits;
+
+impl Table for QueueLimits {
+    type Key = QueueKey;
+    type Row = QueueLimit;
+    type Indexes = ();
+    type Sets = ();
+    const ID: TableId = tables::QUEUE_LIMITS;
+    const NAME: &'static str = "limits of outbox queues";
+    const SINCE: Level = Level::RELEASE_0_4;
+}
+
+/// Whether a queue rejects messages of this priority now.
+///
+/// # Errors
+/// When storage fails.
+pub fn rejects(read: &impl Read, queue: &Queue, priority: Priority) -> Result<bool, Abort> {
+    if priority.budget().is_none() {
+        return Ok(false);
+    }
+    if read.level() < QueueLimits::SINCE {
+        return shared_limit::is_reached(read);
+    }
+    let Some(limit) = read.get::<QueueLimits>(&queue.to_key())? else { return Ok(false) };
+    Ok(priority >= Priority::from_stored(limit.row.rejects)?)
+}
+
+/// Whether a job may write emails of this priority for a realm, by the present length of its queue.
+///
+/// # Errors
+/// When storage fails.
+pub fn has_room_for_email(view: &View<'_>, realm: &RealmId, priority: Priority) -> Result<bool, Abort> {
+    let Some(budget) = priority.budget().filter(|_| is_there(view)) else { return Ok(true) };
+    let queue = Queue::emails(realm);
+    if rejects(view, &queue, priority)? {
+        return Ok(false);
+    }
+    let length = if queue::is_indexed(view)? {
+        view.count_index::<MessagesByQueue>(&queue.to_key(), budget)?
+    } else {
+        view.count_index::<MessagesByTurn>(&(Kind::Mail.stored(),), budget)?
+    };
+    Ok(length < budget)
+}
+
+/// A queue whose stored limit no longer fits its length.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LimitChange {
+    /// The queue.
+    pub queue: Queue,
+    /// The most urgent priority that it is to reject; `None`: it accepts everything again.
+    pub rejects: Option<Priority>,
+}
+
+/// Counts every queue, and returns the limits that have to be [stored](change_limit).
+///
+/// # Errors
+/// When storage fails.
+pub fn limit_changes(view: &View<'_>) -> Result<Vec<LimitChange>, Abort> {
+    if !queue::is_indexed(view)? {
+        return Ok(Vec::new());
+    }
+    let mut stored = BTreeMap::new();
+    for head in queue::heads(view)? {
+        stored.insert(Queue::of(&head.key, &head.row)?, None);
+    }
+    for limit in view.scan::<QueueLimits>(&(), None, usize::MAX)? {
+        stored.insert(Queue::from_key(limit.key)?, Some(Priority::from_stored(limit.row.rejects)?));
+    }
+    let mut changes = Vec::new();
+    for (queue, before) in stored {
+        let rejects = Priority::first_rejected_at(view.count_index::<MessagesByQueue>(&queue.to_key(), MAX_WAITING)?);
+        if rejects != before {
+            changes.push(LimitChange { queue, rejects });
+        }
+    }
+    Ok(changes)
+}
+
+/// Stores or removes a queue's limit.
+///
+/// # Errors
+/// When storage fails.
+pub fn change_limit(tx: &mut Tx<'_>, change: &LimitChange) -> Result<TxDecision<()>, Abort> {
+    let key = change.queue.to_key();
+    match change.rejects {
+        // Cannot fail with `Taken`: the table has no unique index.
+        Some(priority) => drop(tx.put::<QueueLimits>(key, QueueLimit { rejects: priority.stored().into() })?),
+        None => drop(tx.delete::<QueueLimits>(&key)?),
+    }
+    Ok(TxDecision::Commit(()))
+}

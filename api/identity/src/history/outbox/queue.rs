@@ -1,0 +1,88 @@
+//! Queues: the messages of one realm for one destination. A backlog in one queue takes neither space nor turns from another.
+
+use raft_store_core::fill::{self, Fillable};
+use raft_store_core::{Abort, Index, IndexId, Level, Read as _, View};
+
+use super::record::{Kind, Message, MessageKey, Outbox, State, StoredMessage};
+use crate::ids::{MessageId, RealmId};
+use crate::tables;
+
+/// The messages of one realm for one destination.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Queue {
+    /// The realm's id; empty for the cluster's own messages.
+    pub realm: String,
+    /// Emails or webhooks.
+    pub kind: Kind,
+    /// The origin of a webhook's URL; empty for emails, which all go to one server.
+    pub destination: String,
+}
+
+/// A [`Queue`] as it is stored: realm, kind, destination.
+pub(super) type QueueKey = (String, u8, String);
+
+impl Queue {
+    /// The queue of a realm's emails.
+    #[must_use]
+    pub fn emails(realm: &RealmId) -> Self {
+        Self { realm: realm.to_string(), kind: Kind::Mail, destination: String::new() }
+    }
+
+    /// The queue that a message belongs to.
+    ///
+    /// # Errors
+    /// When the message is of a kind that this version does not know.
+    pub fn of((realm, _): &MessageKey, row: &Message) -> Result<Self, Abort> {
+        Ok(Self { realm: realm.clone(), kind: row.kind()?, destination: row.host().to_owned() })
+    }
+
+    pub(super) fn to_key(&self) -> QueueKey {
+        (self.realm.clone(), self.kind.stored(), self.destination.clone())
+    }
+
+    pub(super) fn from_key((realm, kind, destination): QueueKey) -> Result<Self, Abort> {
+        Ok(Self { realm, kind: Kind::from_stored(kind.into())?, destination })
+    }
+}
+
+/// The rank of messages that are in doubt, behind every priority. They count towards their queue's length, but are not sent.
+const IN_DOUBT_RANK: u8 = u8::MAX;
+
+/// Messages that wait or are in doubt, by queue, rank and the time of their next attempt.
+#[derive(Clone, Copy, Debug)]
+pub struct MessagesByQueue;
+
+impl Index for MessagesByQueue {
+    type Of = Outbox;
+    type Key = (QueueKey, u8, u64);
+    const ID: IndexId = tables::MESSAGES_BY_QUEUE;
+    const NAME: &'static str = "messages by queue";
+    const UNIQUE: bool = false;
+    const SINCE: Level = Level::RELEASE_0_4;
+    fn keys((realm, _): &MessageKey, row: &Message) -> Vec<Self::Key> {
+        let key = |rank| ((realm.clone(), row.kind_byte(), row.host().to_owned()), rank, row.next_ms);
+        rank(row).map(key).into_iter().collect()
+    }
+}
+
+fn rank(row: &Message) -> Option<u8> {
+    if row.is(State::Waiting) { Some(row.priority().stored()) } else { row.is(State::InDoubt).then_some(IN_DOUBT_RANK) }
+}
+
+/// Whether [`MessagesByQueue`] can be read. After an upgrade from 0.3 it can't until the upgrade is finalised and the index filled.
+pub(super) fn is_indexed(view: &View<'_>) -> Result<bool, Abort> {
+    Ok(view.level() >= MessagesByQueue::SINCE && fill::is_filled(view, &Fillable::of::<MessagesByQueue>())?)
+}
+
+/// The first message of each rank of each queue. Reads one message for each, however many wait behind it.
+pub(super) fn heads(view: &View<'_>) -> Result<Vec<StoredMessage>, Abort> {
+    let last_id = (String::new(), MessageId([0xff; 16]));
+    let (mut heads, mut behind) = (Vec::new(), None);
+    while let Some(head) = view.page_index::<MessagesByQueue>(&(), behind.as_ref().map(|key| (key, &last_id)), 1)?.pop()
+    {
+        let rank = rank(&head.row).ok_or_else(|| Abort::corrupt(MessagesByQueue::NAME))?;
+        behind = Some((Queue::of(&head.key, &head.row)?.to_key(), rank, u64::MAX));
+        heads.push(head);
+    }
+    Ok(heads)
+}

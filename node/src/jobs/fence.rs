@@ -1,0 +1,64 @@
+//! The only way from a job to a mail server, a webhook or a SCIM target: a permit for one request, issued after a quorum answered.
+
+use std::sync::Arc;
+
+use axum::http::HeaderMap;
+use bytes::Bytes;
+use raft_store_core::{Abort, StoreError, Tx, TxDecision, View};
+use woad_outgoing::{Answer, Call, FetchError, MailServer, Outgoing, Purpose};
+
+use super::Work;
+use crate::leadership::FenceError;
+
+/// The clients for other servers. They can be used only through a [`SendPermit`].
+pub(super) struct Egress {
+    mail: Option<MailServer>,
+    outgoing: Arc<Outgoing>,
+}
+
+impl Egress {
+    pub(super) const fn new(mail: Option<MailServer>, outgoing: Arc<Outgoing>) -> Self {
+        Self { mail, outgoing }
+    }
+}
+
+/// Allows one request to another server. Use it immediately: it proves only that a quorum answered just before.
+pub(super) struct SendPermit<'a>(&'a Egress);
+
+impl<'a> SendPermit<'a> {
+    /// Sends an HTTP request and returns the response, whatever its status.
+    pub(super) async fn call(self, purpose: Purpose, call: Call<'_>) -> Result<Answer, FetchError> {
+        self.0.outgoing.call(purpose, call).await
+    }
+
+    /// Posts a webhook.
+    pub(super) async fn post(self, url: &str, headers: HeaderMap, body: Bytes) -> Result<(), FetchError> {
+        self.0.outgoing.post(Purpose::Webhooks, url, headers, body).await
+    }
+
+    /// The mail server, for one email; `None` if this node has none configured.
+    pub(super) const fn into_mail_server(self) -> Option<&'a MailServer> {
+        self.0.mail.as_ref()
+    }
+}
+
+impl Work {
+    /// Reads from a linearizable view as the leader, and allows one request that is based on the result.
+    pub(super) async fn confirm<A: Send>(
+        &self,
+        read: impl FnMut(&View<'_>) -> Result<A, Abort> + Send,
+    ) -> Result<(A, SendPermit<'_>), FenceError> {
+        let answer = self.leadership.confirm(&self.request(), read).await?;
+        Ok((answer, SendPermit(&self.post.egress)))
+    }
+
+    /// Runs a transaction that reserves a request for this process, and allows the request if it succeeded. No other node sends
+    /// what is reserved, so this node need not be the leader any more.
+    pub(super) async fn reserve<E: Send>(
+        &self,
+        claim: impl FnMut(&mut Tx<'_>) -> Result<TxDecision<Result<(), E>>, Abort> + Send,
+    ) -> Result<Option<SendPermit<'_>>, StoreError> {
+        let done = self.store().transact(&self.request(), claim).await?;
+        Ok(done.answer.ok().map(|()| SendPermit(&self.post.egress)))
+    }
+}

@@ -1,0 +1,66 @@
+//! The order in which due messages get the free connections: by priority, and within a priority the queues take turns.
+
+use std::collections::BTreeMap;
+
+use raft_store_core::Stored;
+use woad_identity::outbox::{Outbox, Queue};
+
+/// Remembers which queue was served when.
+#[derive(Default)]
+pub(super) struct QueueRotation {
+    /// The number of each queue's last attempt, while it has due messages.
+    last_served: BTreeMap<Queue, u64>,
+    attempts: u64,
+}
+
+impl QueueRotation {
+    /// Offers each message to `begin`, which returns whether a connection was free for it. Messages of one queue and priority keep
+    /// their order.
+    pub(super) fn offer(&mut self, due: Vec<Stored<Outbox>>, mut begin: impl FnMut(Stored<Outbox>) -> bool) {
+        let before = std::mem::take(&mut self.last_served);
+        let mut positions = BTreeMap::new();
+        let mut ordered = Vec::with_capacity(due.len());
+        for message in due {
+            let Ok(queue) = Queue::of(&message.key, &message.row) else { continue };
+            let (priority, served) = (message.row.priority(), before.get(&queue).copied().unwrap_or_default());
+            let position = positions.entry((queue.clone(), priority)).or_insert(0_usize);
+            *position += 1;
+            self.last_served.insert(queue.clone(), served);
+            ordered.push(((priority, *position, served), queue, message));
+        }
+        ordered.sort_by_key(|(order, ..)| *order);
+        for (_, queue, message) in ordered {
+            if begin(message) {
+                self.attempts += 1;
+                self.last_served.insert(queue, self.attempts);
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use woad_identity::ids::MessageId;
+    use woad_identity::outbox::Message;
+
+    use super::*;
+
+    #[test]
+    fn with_one_free_connection_urgent_messages_go_first_and_realms_take_turns() {
+        let (urgent, bulk) = (2, 4);
+        let emails = [("a", bulk), ("a", bulk), ("a", bulk), ("a", urgent), ("b", bulk), ("b", bulk)];
+        let email = |(number, (realm, priority)): (u8, (&str, u32))| {
+            let row = Message { kind: 1, state: 1, priority, ..Message::default() };
+            Stored::<Outbox>::uncommitted((realm.to_owned(), MessageId([number; 16])), row)
+        };
+        let mut waiting: Vec<_> = (0..).zip(emails).map(email).collect();
+        let (mut rotation, mut sent) = (QueueRotation::default(), Vec::new());
+        while !waiting.is_empty() {
+            let mut chosen = None;
+            rotation.offer(waiting.clone(), |message| *chosen.get_or_insert(message.key.1) == message.key.1);
+            waiting.retain(|message| Some(message.key.1) != chosen);
+            sent.push(chosen.unwrap().0[0]);
+        }
+        assert_eq!(sent, [3, 4, 0, 5, 1, 2]);
+    }
+}

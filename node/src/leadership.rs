@@ -1,0 +1,80 @@
+//! Whether this node may act as the leader towards other systems.
+//!
+//! A leader that is cut off from its peers calls itself the leader for as long as the partition lasts. Its writes fail, but nothing
+//! in the store can stop its requests to other servers. So the leader's work runs only while a quorum has answered recently
+//! ([`Leadership::is_held`]), and each external effect is preceded by a quorum's confirmation ([`Leadership::confirm`]).
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use raft_store_core::cluster::Health;
+use raft_store_core::{Abort, Freshness, Request, Store, StoreError, View};
+
+use crate::store::Member;
+
+/// The leader's work stops when no quorum has answered for this long. It is longer than an election, so that a busy machine does
+/// not restart long-running jobs; [`Leadership::confirm`] covers the time in between.
+const MAX_QUORUM_AGE: Duration = Duration::from_secs(3);
+
+/// Why this node must not act as the leader now.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum FenceError {
+    /// No quorum answered, or the read failed.
+    #[error(transparent)]
+    Store(#[from] StoreError),
+    /// A quorum answered, and another node leads it.
+    #[error("this node is no longer the leader")]
+    NotLeader,
+}
+
+/// This node's claim to be the leader.
+#[derive(Clone)]
+pub(crate) struct Leadership {
+    store: Store,
+    is_held: Arc<dyn Fn() -> bool + Send + Sync>,
+}
+
+impl Leadership {
+    /// Follows the health of a cluster member.
+    pub(crate) fn of(member: Arc<dyn Member>) -> Self {
+        let node = member.control().status().node.0;
+        Self::new(member.store(), move || leads_with_quorum(&member.health(), node))
+    }
+
+    pub(crate) fn new(store: Store, is_held: impl Fn() -> bool + Send + Sync + 'static) -> Self {
+        Self { store, is_held: Arc::new(is_held) }
+    }
+
+    /// Whether this node is the leader and a quorum has answered it recently. Never waits.
+    pub(crate) fn is_held(&self) -> bool {
+        (self.is_held)()
+    }
+
+    /// Reads from a linearizable view, and checks that this node is still the leader afterwards.
+    pub(crate) async fn confirm<A: Send>(
+        &self,
+        request: &Request,
+        read: impl FnMut(&View<'_>) -> Result<A, Abort> + Send,
+    ) -> Result<A, FenceError> {
+        let done = self.store.view(request, Freshness::Linearizable, read).await?;
+        if self.is_held() { Ok(done.answer) } else { Err(FenceError::NotLeader) }
+    }
+}
+
+fn leads_with_quorum(health: &Health, node: u64) -> bool {
+    health.leader == Some(node) && health.quorum_age.is_some_and(|age| age <= MAX_QUORUM_AGE)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_leader_without_a_recent_quorum_does_not_lead() {
+        let leads = |leader, quorum_age| leads_with_quorum(&Health { leader, quorum_age, ..Health::default() }, 1);
+        assert!(leads(Some(1), Some(MAX_QUORUM_AGE)));
+        assert!(!leads(Some(1), Some(MAX_QUORUM_AGE + Duration::from_millis(1))));
+        assert!(!leads(Some(1), None));
+        assert!(!leads(Some(2), Some(Duration::ZERO)));
+    }
+}
