@@ -38,8 +38,8 @@ pub(crate) struct MessageView {
     to: String,
     /// What it is for.
     about: String,
-    /// `revocation`, `urgent`, `notice` or `bulk`; the more urgent messages are sent first.
-    priority: &'static str,
+    /// `revocation`, `urgent`, `notice`, `lifecycle` or `bulk`, in the order of sending; null: it was written by or beside 0.3.
+    priority: Option<&'static str>,
     created_ms: u64,
     /// When it is tried next; null: it does not wait.
     next_ms: Option<u64>,
@@ -61,7 +61,7 @@ impl MessageView {
             since_ms: row.since_ms,
             to: row.to.clone(),
             about: row.about.clone(),
-            priority: row.priority().name(),
+            priority: (row.priority != 0).then(|| row.priority().name()),
             created_ms: row.created_ms,
             next_ms: (state == State::Waiting).then_some(row.next_ms),
             attempts: row.attempts,

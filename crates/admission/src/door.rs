@@ -15,7 +15,7 @@ use crate::source::{Network, Source};
 /// Replaced connections that may still be open when a listener accepts the next one. Each closes when its task next runs, and on
 /// a busy machine a listener that did not wait for that could open hundreds beyond its caps.
 pub const MAX_CLOSING: usize = 16;
-/// The longest wait for replaced connections to close, so that nothing that keeps one open can stop a listener.
+/// How long one call of [`Door::accept`] waits for them, so that nothing that keeps one open can stop a listener.
 const CLOSING_WAIT: Duration = Duration::from_secs(1);
 
 /// How many connections there may be.

@@ -13,7 +13,7 @@ use super::{Job, Work};
 
 /// From the end of one run to the beginning of the next, by the wall clock.
 const LOOK: Duration = Duration::from_secs(60);
-/// It is so many times as long as the run, too: stages last for days, and this node has other things to do.
+/// It is so many times as long as the run spent reading, too: stages last for days, and this node has other things to do.
 const RESTS: u32 = 20;
 /// People that are looked at together: this takes some 10 ms.
 const PAGE: usize = 1000;
@@ -46,7 +46,7 @@ impl Job for Lifecycles {
     const EVERY: Duration = Duration::from_secs(2);
 
     async fn round(&mut self, work: &Work) {
-        let (now, began) = (SystemTime::now(), Instant::now());
+        let now = SystemTime::now();
         if self.last.is_some_and(|(last, rest)| now.duration_since(last).is_ok_and(|past| past < rest)) {
             return;
         }
@@ -61,11 +61,12 @@ impl Job for Lifecycles {
             Ok(all)
         });
         let Ok(found) = found.await else { return work.failed() };
-        let (mut waiting, mut held) = (0, BTreeSet::new());
+        let (mut waiting, mut held, mut scan_time) = (0, BTreeSet::new(), Duration::ZERO);
         for realm in found.answer {
             match run(work, &realm).await {
                 Ok(summary) => {
                     waiting += summary.awaiting_approval;
+                    scan_time += summary.scan_time;
                     held.extend(summary.is_held.then_some(realm.key));
                 }
                 Err(Unfinished::Over) => return,
@@ -77,22 +78,24 @@ impl Job for Lifecycles {
         }
         work.report_held(held);
         work.metrics.ends_waiting.set(i64::try_from(waiting).unwrap_or(i64::MAX));
-        self.last = Some((SystemTime::now(), LOOK.max(began.elapsed() * RESTS)));
+        self.last = Some((SystemTime::now(), LOOK.max(scan_time * RESTS)));
     }
 }
 
-/// What a run over one realm left undone.
+/// The result of a run over one realm.
 struct RunSummary {
     /// Suspensions and removals that wait for an administrator's approval.
     awaiting_approval: usize,
     /// Whether a step waits for room in the outbox.
     is_held: bool,
+    /// How long it took to read all users and clients.
+    scan_time: Duration,
 }
 
 /// Looks at everybody and everything in a realm, and does what is due.
 async fn run(work: &Work, realm: &Stored<Realms>) -> Result<RunSummary, Unfinished> {
     let (mut due, mut people, mut clients) = (Vec::new(), Tally::default(), Tally::default());
-    let by = work.caller();
+    let (by, began) = (work.caller(), Instant::now());
     let mut after = None;
     loop {
         let page = look(work, |view| lifecycle::people(view, realm, after, PAGE, &by)).await?;
@@ -113,6 +116,7 @@ async fn run(work: &Work, realm: &Stored<Realms>) -> Result<RunSummary, Unfinish
             break;
         }
     }
+    let scan_time = began.elapsed();
     // Suspensions and removals first, then warnings, then reminders.
     due.sort_by_key(|due| due.step.required_email());
     let mut is_held = false;
@@ -141,7 +145,7 @@ async fn run(work: &Work, realm: &Stored<Realms>) -> Result<RunSummary, Unfinish
         None => Ok(TxDecision::NoWrite(())),
     });
     asked.await?;
-    Ok(RunSummary { awaiting_approval: waiting, is_held })
+    Ok(RunSummary { awaiting_approval: waiting, is_held, scan_time })
 }
 
 async fn look<T: Send>(

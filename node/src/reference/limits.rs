@@ -261,8 +261,12 @@ fn messages() -> Vec<Row> {
         ),
         ("Bytes of a realm's own text of a mail", woad_enrolment::letter::MAX_SOURCE.to_string(), "people read it"),
         (
-            "Waiting messages of one realm and destination: urgent, notices, reminders",
-            format!("{}, {}, {}", outbox::MAX_WAITING, outbox::MAX_WAITING_FOR_NOTICES, outbox::MAX_WAITING_FOR_BULK),
+            "Waiting messages of one realm and destination: urgent, notice, lifecycle, bulk",
+            outbox::Priority::ALL
+                .iter()
+                .filter_map(|priority| Some(priority.budget()?.to_string()))
+                .collect::<Vec<_>>()
+                .join(", "),
             "a mail server that is down must not fill disks, nor reminders crowd out password links",
         ),
         (

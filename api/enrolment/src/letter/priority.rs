@@ -27,7 +27,6 @@ impl Letter {
             | Self::InvitationAllowed
             | Self::ReceiverOff
             | Self::EndsWaiting => Priority::Urgent,
-            // Security notices, and the emails that a suspension waits for or comes with.
             Self::PasswordChanged
             | Self::FactorsChanged
             | Self::NewBrowser
@@ -35,13 +34,13 @@ impl Letter {
             | Self::AccountRestored
             | Self::AccountKind
             | Self::ClientStatus
-            | Self::RequestsWaiting
-            | Self::AccountInGrace
+            | Self::RequestsWaiting => Priority::Notice,
+            Self::AccountInGrace
             | Self::AccountUnused
             | Self::AccountEnded
             | Self::AccountRemoved
             | Self::ClientUnused
-            | Self::ClientEnded => Priority::Notice,
+            | Self::ClientEnded => Priority::Lifecycle,
             Self::GroupRequestsOld
             | Self::MembershipEnds
             | Self::MembershipsEnd

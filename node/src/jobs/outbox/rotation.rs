@@ -1,4 +1,4 @@
-//! The order in which due messages get the free connections: by priority, and within a priority the queues take turns.
+//! The order in which due messages get the free connections: the queues take turns, and each sends its most urgent message.
 
 use std::collections::BTreeMap;
 
@@ -16,17 +16,18 @@ pub(super) struct QueueRotation {
 impl QueueRotation {
     /// Offers each message to `begin`, which returns whether a connection was free for it. Messages of one queue and priority keep
     /// their order.
-    pub(super) fn offer(&mut self, due: Vec<Stored<Outbox>>, mut begin: impl FnMut(Stored<Outbox>) -> bool) {
+    pub(super) fn offer(&mut self, mut due: Vec<Stored<Outbox>>, mut begin: impl FnMut(Stored<Outbox>) -> bool) {
         let before = std::mem::take(&mut self.last_served);
         let mut positions = BTreeMap::new();
         let mut ordered = Vec::with_capacity(due.len());
+        due.sort_by_key(|message| message.row.priority());
         for message in due {
             let Ok(queue) = Queue::of(&message.key, &message.row) else { continue };
-            let (priority, served) = (message.row.priority(), before.get(&queue).copied().unwrap_or_default());
-            let position = positions.entry((queue.clone(), priority)).or_insert(0_usize);
+            let served = before.get(&queue).copied().unwrap_or_default();
+            let position = positions.entry(queue.clone()).or_insert(0_usize);
             *position += 1;
             self.last_served.insert(queue.clone(), served);
-            ordered.push(((priority, *position, served), queue, message));
+            ordered.push(((*position, served), queue, message));
         }
         ordered.sort_by_key(|(order, ..)| *order);
         for (_, queue, message) in ordered {
@@ -46,9 +47,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn with_one_free_connection_urgent_messages_go_first_and_realms_take_turns() {
-        let (urgent, bulk) = (2, 4);
-        let emails = [("a", bulk), ("a", bulk), ("a", bulk), ("a", urgent), ("b", bulk), ("b", bulk)];
+    fn with_one_free_connection_realms_take_turns_and_each_sends_its_urgent_messages_first() {
+        let (urgent, bulk) = (2, 5);
+        let emails = [("a", bulk), ("a", urgent), ("a", urgent), ("a", urgent), ("b", bulk), ("b", bulk)];
         let email = |(number, (realm, priority)): (u8, (&str, u32))| {
             let row = Message { kind: 1, state: 1, priority, ..Message::default() };
             Stored::<Outbox>::uncommitted((realm.to_owned(), MessageId([number; 16])), row)
@@ -61,6 +62,6 @@ mod tests {
             waiting.retain(|message| Some(message.key.1) != chosen);
             sent.push(chosen.unwrap().0[0]);
         }
-        assert_eq!(sent, [3, 4, 0, 5, 1, 2]);
+        assert_eq!(sent, [1, 4, 2, 5, 3, 0]);
     }
 }

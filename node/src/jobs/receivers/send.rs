@@ -31,12 +31,12 @@ pub(super) enum SendError {
     /// is no failure of the receiver.
     Fenced,
     /// The receiver could not be reached, or responded with this error.
-    Receiver(String),
+    Destination(String),
 }
 
 impl From<String> for SendError {
     fn from(reason: String) -> Self {
-        Self::Receiver(reason)
+        Self::Destination(reason)
     }
 }
 
@@ -45,7 +45,7 @@ impl SendError {
     pub(super) fn into_failure(self) -> Option<String> {
         match self {
             Self::Fenced => None,
-            Self::Receiver(reason) => Some(reason),
+            Self::Destination(reason) => Some(reason),
         }
     }
 }

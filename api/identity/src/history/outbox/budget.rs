@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 
 use raft_store_core::{Abort, Level, Read, Table, TableId, Tx, TxDecision, View};
 
-use super::queue::{self, MessagesByQueue, Queue, QueueKey};
+use super::queue::{self, IN_DOUBT_RANK, MessagesByQueue, Queue, QueueKey};
 use super::record::{Kind, MessagesByTurn, Priority, is_there};
 use super::shared_limit;
 use crate::ids::RealmId;
@@ -16,28 +16,34 @@ use crate::tables;
 
 /// The length at which a queue rejects urgent messages. A mail server that is down must not fill the disks.
 pub const MAX_WAITING: usize = 10_000;
-/// The length at which a queue rejects notices, so that suspending a whole realm leaves room for password links.
-pub const MAX_WAITING_FOR_NOTICES: usize = MAX_WAITING / 2;
-/// The length at which a queue rejects reminders.
-pub const MAX_WAITING_FOR_BULK: usize = MAX_WAITING / 4;
 
 impl Priority {
-    /// The queue length at which messages of this priority are rejected. Logouts have no budget: each replaces a stored entry of
+    /// The queue length at which messages of this priority are rejected, so that each leaves a reserve for the more urgent ones.
+    /// Logouts have no budget: each replaces a stored entry of
     /// about its own size, and is given up after some hours.
     #[must_use]
     pub const fn budget(self) -> Option<usize> {
         match self {
             Self::Revocation => None,
             Self::Urgent => Some(MAX_WAITING),
-            Self::Notice => Some(MAX_WAITING_FOR_NOTICES),
-            Self::Bulk => Some(MAX_WAITING_FOR_BULK),
+            Self::Notice => Some(MAX_WAITING / 4 * 3),
+            Self::Lifecycle => Some(MAX_WAITING / 2),
+            Self::Bulk => Some(MAX_WAITING / 4),
         }
     }
+}
 
-    /// The most urgent priority that a queue of this length rejects.
-    fn first_rejected_at(length: usize) -> Option<Self> {
-        Self::ALL.iter().copied().find(|priority| priority.budget().is_some_and(|budget| length >= budget))
+/// The most urgent priority that a queue has no room for.
+///
+/// Messages in doubt count only against [`MAX_WAITING`], which protects the disks. They leave only when an operator decides, and after
+/// a restore there may be thousands, which must not hold back the jobs for good.
+fn first_rejected(view: &View<'_>, queue: &Queue) -> Result<Option<Priority>, Abort> {
+    let all = view.count_index::<MessagesByQueue>(&queue.to_key(), MAX_WAITING)?;
+    if all >= MAX_WAITING {
+        return Ok(Some(Priority::Urgent));
     }
+    let waiting = all.saturating_sub(view.count_index::<MessagesByQueue>(&(queue.to_key(), IN_DOUBT_RANK), all)?);
+    Ok(Priority::ALL.iter().copied().find(|priority| priority.budget().is_some_and(|budget| waiting >= budget)))
 }
 
 /// The limit of a queue that has passed a budget.
@@ -87,12 +93,10 @@ pub fn has_room_for_email(view: &View<'_>, realm: &RealmId, priority: Priority) 
     if rejects(view, &queue, priority)? {
         return Ok(false);
     }
-    let length = if queue::is_indexed(view)? {
-        view.count_index::<MessagesByQueue>(&queue.to_key(), budget)?
-    } else {
-        view.count_index::<MessagesByTurn>(&(Kind::Mail.stored(),), budget)?
-    };
-    Ok(length < budget)
+    if queue::is_indexed(view)? {
+        return Ok(first_rejected(view, &queue)?.is_none_or(|rejected| priority < rejected));
+    }
+    Ok(view.count_index::<MessagesByTurn>(&(Kind::Mail.stored(),), budget)? < budget)
 }
 
 /// A queue whose stored limit no longer fits its length.
@@ -121,7 +125,7 @@ pub fn limit_changes(view: &View<'_>) -> Result<Vec<LimitChange>, Abort> {
     }
     let mut changes = Vec::new();
     for (queue, before) in stored {
-        let rejects = Priority::first_rejected_at(view.count_index::<MessagesByQueue>(&queue.to_key(), MAX_WAITING)?);
+        let rejects = first_rejected(view, &queue)?;
         if rejects != before {
             changes.push(LimitChange { queue, rejects });
         }

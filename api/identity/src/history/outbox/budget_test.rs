@@ -69,7 +69,7 @@ fn a_growing_queue_rejects_one_priority_after_the_other_and_affects_no_other_que
     let world = World::new();
     let first = write(&world, &vo(), &email(), Priority::Bulk).unwrap();
     let mut length = 1;
-    for (budget, still_accepted) in [(MAX_WAITING_FOR_BULK, 3), (MAX_WAITING_FOR_NOTICES, 2), (MAX_WAITING, 1)] {
+    for (budget, still_accepted) in [(2_500, 4), (5_000, 3), (7_500, 2), (MAX_WAITING, 1)] {
         let rejected = Priority::ALL[still_accepted];
         copy(&world, &first, length..budget - 1);
         assert!(has_room(&world, &vo(), rejected));
@@ -85,6 +85,18 @@ fn a_growing_queue_rejects_one_priority_after_the_other_and_affects_no_other_que
     world.decided(|tx| discard(tx, &first, &root())).unwrap();
     update_limits(&world);
     assert_eq!(accepted(&world, &vo(), &email()), [Priority::Revocation, Priority::Urgent]);
+}
+
+#[test]
+fn messages_in_doubt_hold_back_no_job() {
+    let (world, sender) = (World::new(), Sender { node: 1, process: 1 });
+    let first = write(&world, &vo(), &email(), Priority::Bulk).unwrap();
+    world.decided(|tx| claim(tx, &first, &sender)).unwrap();
+    world.store.run(|tx| end(tx, &first, &sender, true, &Outcome::Unknown("no response".into()))).unwrap();
+    copy(&world, &first, 1..2_500);
+    assert_eq!(world.store.look(count).unwrap()[&Kind::Mail], InOutbox { waiting: 0, in_doubt: 2_500 });
+    update_limits(&world);
+    assert!(has_room(&world, &vo(), Priority::Bulk));
 }
 
 #[test]

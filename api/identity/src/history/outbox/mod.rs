@@ -32,8 +32,7 @@ mod tests;
 
 pub use attempt::{NotDue, Outcome, Sender, claim, end, give_up, resolve};
 pub use budget::{
-    LimitChange, MAX_WAITING, MAX_WAITING_FOR_BULK, MAX_WAITING_FOR_NOTICES, QueueLimit, QueueLimits, change_limit,
-    has_room_for_email, limit_changes, rejects,
+    LimitChange, MAX_WAITING, QueueLimit, QueueLimits, change_limit, has_room_for_email, limit_changes, rejects,
 };
 pub use content::{Content, Logout, Mail, Webhook};
 pub use decide::{DecideError, discard, retry, test};

@@ -45,8 +45,8 @@ impl Queue {
     }
 }
 
-/// The rank of messages that are in doubt, behind every priority. They count towards their queue's length, but are not sent.
-const IN_DOUBT_RANK: u8 = u8::MAX;
+/// The rank of messages that are in doubt, behind every priority. They take space in their queue, but are not sent.
+pub(super) const IN_DOUBT_RANK: u8 = u8::MAX;
 
 /// Messages that wait or are in doubt, by queue, rank and the time of their next attempt.
 #[derive(Clone, Copy, Debug)]

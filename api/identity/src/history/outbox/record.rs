@@ -87,17 +87,19 @@ stored! {
 }
 
 stored! {
-    /// How urgent a message is, the most urgent first. It decides the order of sending, and the share of its
-    /// [queue](super::Queue) that the message may use.
+    /// How urgent a message is, the most urgent first. It decides the order of sending within its
+    /// [queue](super::Queue), and the share of the queue that the message may use.
     Priority "priority of a message" {
         /// It takes access away, as a logout does. Never rejected.
         Revocation 1 "revocation",
         /// A request caused it and a user waits for it, as for a password link.
         Urgent 2 "urgent",
-        /// A job wrote it about a change of an account or a client.
+        /// A security notice about a change of an account or a client.
         Notice 3 "notice",
+        /// It is about the suspension or removal of what has expired or is unused, which may be thousands at once.
+        Lifecycle 4 "lifecycle",
         /// A reminder, which may go to a whole realm.
-        Bulk 4 "bulk",
+        Bulk 5 "bulk",
     }
 }
 
@@ -185,7 +187,7 @@ impl Message {
         State::from_stored(self.state)
     }
 
-    /// How urgent it is. A message that was stored without a priority takes the middle one.
+    /// How urgent it is. A message that was stored without a priority counts as a notice.
     #[must_use]
     pub fn priority(&self) -> Priority {
         Priority::from_stored(self.priority).unwrap_or(Priority::Notice)
