@@ -105,6 +105,8 @@ impl Node {
     /// This node's health, as far as it knows. Never waits, never touches the disk.
     #[must_use]
     pub fn health(&self) -> Health {
+        // Read before the leader: a deposed leader must not pair its old role with an age that it got as a follower.
+        let quorum_age = self.freshness.age().map(|age| age.max(std::time::Duration::from_millis(1)));
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched().clone();
         let committed = metrics.local_committed.map_or(0, |id| id.index);
@@ -113,7 +115,7 @@ impl Node {
             initialised: true,
             recovered: self.recovered.load(std::sync::atomic::Ordering::Relaxed),
             leader: metrics.current_leader,
-            quorum_age: self.freshness.age().map(|age| age.max(std::time::Duration::from_millis(1))),
+            quorum_age,
             apply_lag: committed.saturating_sub(applied),
             sealed: self.cluster.sealer.is_sealed(),
             clock_offset_ms: self.cluster.offsets.skew_ms(self.cluster.node, &self.cluster.voters()),

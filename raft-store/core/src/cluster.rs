@@ -285,7 +285,8 @@ pub struct Health {
     pub recovered: bool,
     /// Who leads, if that is known.
     pub leader: Option<u64>,
-    /// How long ago a quorum is known to have answered; `None`: never since the start.
+    /// The time since this node sent its last successful `ReadIndex`; `None`: there was none since the start. A quorum
+    /// acknowledged the leader after that sending, however late its responses arrived.
     pub quorum_age: Option<Duration>,
     /// Committed entries that it has not applied yet.
     pub apply_lag: u64,

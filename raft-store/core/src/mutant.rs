@@ -73,6 +73,8 @@ mutants! {
     GraceFromReceipt = "grace-from-receipt",
     /// A heartbeat is answered without asking Raft which leader it knows.
     HeartbeatUnasked = "heartbeat-answered-unasked",
+    /// A read relies on openraft's confirmation, which counts late responses to appends.
+    ConfirmedByAppends = "read-confirmed-by-appends",
 }
 
 impl Mutant {

@@ -41,7 +41,7 @@ use crate::disk::{DiskMonitor, LogStore, SyncThread};
 use crate::env::SharedEnv;
 use crate::machine::{Observer, Shared};
 use crate::net::{Channels, Gate, Purpose, RefusedPeers};
-use crate::origin::{Freshness, LeaderTime, Offsets, Proposer};
+use crate::origin::{Freshness, LeaderReads, Offsets, Proposer};
 use crate::proto;
 use crate::renewal::Credentials;
 use crate::trust::{ClusterId, ClusterKeyId, KeyringSealer};
@@ -62,7 +62,7 @@ pub(crate) struct Cluster {
     pub(crate) channels: Arc<Channels>,
     pub(crate) sealer: Arc<KeyringSealer>,
     pub(crate) offsets: Arc<Offsets>,
-    pub(crate) leader_time: LeaderTime,
+    pub(crate) leader_reads: LeaderReads,
     pub(crate) proposer: Proposer,
     pub(crate) freshness: Arc<Freshness>,
     pub(crate) peers: Arc<Peers>,
@@ -108,15 +108,11 @@ impl Cluster {
         &self.id_text
     }
 
-    /// The last entry that this member has, in its log or in a snapshot. A snapshot counts as acknowledged once it is
-    /// installed, and the log is purged up to its end only after that.
+    /// The last entry that this member has, in its log or in a snapshot. Never less than what it has applied, although
+    /// the log ends earlier between the installation of a snapshot and the purge that follows it.
     pub(crate) fn last_held(&self) -> Option<LogId> {
         let installed = self.shared.installed.lock().filter(|_| !Mutant::InstalledForgotten.lives());
         self.log.last().max(installed)
-    }
-
-    pub(crate) async fn leader_read_index(&self) -> Result<(u64, Timestamp), String> {
-        crate::origin::leader_read_index(&self.raft, &self.leader_time).await
     }
 
     /// Takes the lock for changes of membership or leadership. The background tasks hold it briefly after a node has

@@ -21,6 +21,7 @@ use super::beats::{BeatLine, Beats};
 use super::channels::{Channels, Purpose};
 use super::commits::overtaken;
 use super::gate::Gate;
+use super::heartbeat_acks::HeartbeatAcks;
 use super::line::Line;
 use super::{heartbeat, snapshots};
 use crate::cluster::{CatchingUp, Reach};
@@ -31,7 +32,7 @@ use crate::machine::SnapshotSource;
 use crate::metrics::PeerFailures;
 use crate::proto::peer_client::PeerClient;
 use crate::proto::{self, append_response, transfer_response};
-use crate::types::{PeerNode, Snapshot, TypeConfig, Vote};
+use crate::types::{LeaderId, PeerNode, Snapshot, TypeConfig, Vote};
 
 /// Makes network clients.
 #[derive(Clone)]
@@ -43,6 +44,7 @@ pub(crate) struct NetworkFactory {
     pub(crate) env: SharedEnv,
     pub(crate) gate: Arc<Gate>,
     pub(crate) replicated: Replicated,
+    pub(crate) acks: Arc<HeartbeatAcks>,
     pub(crate) reach: Arc<Reach>,
     pub(crate) catching_up: Arc<CatchingUp>,
     pub(crate) faults: Arc<Faults>,
@@ -59,6 +61,7 @@ impl NetworkFactory {
             env: self.env.clone(),
             gate: Arc::clone(&self.gate),
             replicated: self.replicated.clone(),
+            acks: Arc::clone(&self.acks),
             reach: Arc::clone(&self.reach),
             catching_up: Arc::clone(&self.catching_up),
             faults: Arc::clone(&self.faults),
@@ -108,6 +111,7 @@ struct Peer {
     env: SharedEnv,
     gate: Arc<Gate>,
     replicated: Replicated,
+    acks: Arc<HeartbeatAcks>,
     reach: Arc<Reach>,
     catching_up: Arc<CatchingUp>,
     faults: Arc<Faults>,
@@ -208,9 +212,24 @@ impl Peer {
         Ok(answers)
     }
 
-    /// A heartbeat, on the stream of the one before if that lives.
+    /// Sends a heartbeat of `leader` and records its acknowledgement, even if openraft no longer waits for it.
     async fn beat(
         self,
+        line: Option<BeatLine>,
+        leader: LeaderId,
+        request: proto::HeartbeatRequest,
+    ) -> Result<(proto::HeartbeatResponse, BeatLine), RpcError> {
+        let sent = self.acks.register(leader);
+        let (response, line) = self.exchange_heartbeat(line, request).await?;
+        if heartbeat::accepts_leader(&response) {
+            self.acks.acknowledge(self.target, sent);
+        }
+        Ok((response, line))
+    }
+
+    /// Sends a heartbeat and waits for its response, on the previous heartbeat's stream if that is still open.
+    async fn exchange_heartbeat(
+        &self,
         line: Option<BeatLine>,
         request: proto::HeartbeatRequest,
     ) -> Result<(proto::HeartbeatResponse, BeatLine), RpcError> {
@@ -266,8 +285,8 @@ impl Network {
     ) -> Result<StreamAppendResult<TypeConfig>, RpcError> {
         let peer = &self.peer;
         peer.gate.check_target(peer.target).map_err(|status| peer.failed(RPCTypes::AppendEntries, &status))?;
-        let request = heartbeat::request_to(&request);
-        let answer = self.beats.send(|line| peer.clone().beat(line, request)).await?;
+        let (leader, request) = (request.vote.leader_id, heartbeat::request_to(&request));
+        let answer = self.beats.send(|line| peer.clone().beat(line, leader, request)).await?;
         peer.reach.told(peer.target, peer.env.boot(), answer.unreached);
         heartbeat::result_from(answer).map_err(|error| network(&error))
     }

@@ -43,6 +43,11 @@ pub(super) fn result_from(response: proto::HeartbeatResponse) -> io::Result<Stre
     })
 }
 
+/// Whether the peer knew no later leader. A conflict shows that too, because Raft compares votes before logs.
+pub(super) const fn accepts_leader(response: &proto::HeartbeatResponse) -> bool {
+    matches!(response.result, Some(Answer::Heard(_) | Answer::Conflict(_)))
+}
+
 /// Takes a heartbeat in. While a flush is under way (`flushing`) its answer does not wait for that.
 pub(super) async fn hear(
     raft: &Raft,

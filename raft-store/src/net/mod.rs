@@ -8,6 +8,7 @@ mod client;
 mod commits;
 mod gate;
 pub(crate) mod heartbeat;
+mod heartbeat_acks;
 mod line;
 mod listener;
 mod news;
@@ -22,6 +23,7 @@ pub(crate) use announce::Replicated;
 pub(crate) use channels::{Channels, Purpose};
 pub(crate) use client::NetworkFactory;
 pub(crate) use gate::{Gate, says_behind, says_removed};
+pub(crate) use heartbeat_acks::HeartbeatAcks;
 pub(crate) use line::Line;
 #[cfg(feature = "simulation")]
 pub(crate) use listener::serve_plain;

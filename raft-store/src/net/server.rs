@@ -297,7 +297,7 @@ impl proto::peer_server::Peer for PeerService {
             async move {
                 asked?;
                 gate.check(node)?;
-                let (index, clock) = cluster.leader_read_index().await.map_err(|error| stopped(&error))?;
+                let (index, clock) = cluster.leader_reads.read_index().await.map_err(|error| stopped(&error))?;
                 Ok(proto::ReadIndexResponse { index, clock_ms: clock.0 })
             }
         });

@@ -23,9 +23,9 @@ use crate::fault::Fault;
 use crate::filling::IndexFilling;
 use crate::machine::{Machine, Observer};
 use crate::metrics::{PeerFailures, StoreMetrics};
-use crate::net::{Channels, Doors, Gate, NetworkFactory, PeerService, Replicated, TlsNet, serve_tls};
+use crate::net::{Channels, Doors, Gate, HeartbeatAcks, NetworkFactory, PeerService, Replicated, TlsNet, serve_tls};
 use crate::origin::{
-    DiskAdmission, Forwarder, Freshness, InternalStore, LeaderTime, Offsets, Origin, Proposer, ReadIndex,
+    DiskAdmission, Forwarder, Freshness, InternalStore, LeaderReads, LeaderTime, Offsets, Origin, Proposer, ReadIndex,
 };
 use crate::renewal::{Credentials, Renewal};
 use crate::trust::keyring::DataKey;
@@ -310,6 +310,7 @@ impl Opening {
         let id_text = self.cluster.to_string();
         let (replicated, reach) = (Replicated::default(), Arc::new(Reach::default()));
         let catching_up = Arc::new(CatchingUp::default());
+        let acks = Arc::new(HeartbeatAcks::default());
         let network = NetworkFactory {
             node: self.node,
             cluster_id: id_text.clone(),
@@ -318,6 +319,7 @@ impl Opening {
             env: self.env.clone(),
             gate: Arc::clone(&gate),
             replicated: replicated.clone(),
+            acks: Arc::clone(&acks),
             reach: Arc::clone(&reach),
             catching_up: Arc::clone(&catching_up),
             faults: Arc::clone(&database.faults),
@@ -343,14 +345,15 @@ impl Opening {
         };
         let proposer = Proposer::start(raft.clone(), Arc::clone(&shared), Arc::clone(&offsets), self.node, known, room);
         let forwarder = Forwarder::new(self.node, proposer.clone(), Arc::clone(&channels));
-        let leader_time = LeaderTime::new(self.node, Arc::clone(&shared), Arc::clone(&offsets));
+        let time = LeaderTime::new(self.node, Arc::clone(&shared), Arc::clone(&offsets));
+        let leader_reads = LeaderReads { raft: raft.clone(), acks, time };
         let read_index = ReadIndex::start(
             raft.clone(),
             self.node,
             Arc::clone(&channels),
             Arc::clone(&shared),
             Arc::clone(&freshness),
-            leader_time.clone(),
+            leader_reads.clone(),
             Arc::clone(&metrics),
         );
         let quarantine = Quarantine::open(&database)?;
@@ -377,7 +380,7 @@ impl Opening {
             channels,
             sealer,
             offsets,
-            leader_time,
+            leader_reads,
             proposer: proposer.clone(),
             freshness: Arc::clone(&freshness),
             peers,

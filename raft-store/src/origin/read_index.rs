@@ -5,7 +5,7 @@ use std::error::Error as _;
 use std::sync::Arc;
 use std::time::Duration;
 
-use openraft::{LinearizerOption, ServerState};
+use openraft::ServerState;
 use parking_lot::Mutex;
 use raft_store_core::limits::MAX_READERS;
 use raft_store_core::{Mutant, Revision, Timestamp};
@@ -13,6 +13,7 @@ use tokio::sync::mpsc::error::TrySendError;
 use tokio::sync::{mpsc, oneshot};
 
 use super::freshness::{Freshness, Sent};
+use super::leader_reads::LeaderReads;
 use super::leader_time::LeaderTime;
 use crate::machine::Shared;
 use crate::metrics::StoreMetrics;
@@ -20,8 +21,6 @@ use crate::net::{Channels, Line, Purpose};
 use crate::proto;
 use crate::types::Raft;
 
-/// How long the leader waits for a quorum's answer.
-const LEADER_WAIT: Duration = Duration::from_millis(400);
 /// How long a follower waits for the leader's answer.
 const CALL_WAIT: Duration = Duration::from_millis(450);
 
@@ -49,15 +48,6 @@ pub(crate) struct ReadIndex {
     time: LeaderTime,
 }
 
-/// The leader's answer to a `ReadIndex`: the index, and what it would stamp an entry with.
-pub(crate) async fn at_leader(raft: &Raft, time: &LeaderTime) -> Result<(u64, Timestamp), String> {
-    let option = LinearizerOption::new(Some(Duration::ZERO), true).with_wait_timeout(LEADER_WAIT);
-    let linearizer = raft.get_read_linearizer(option).await.map_err(|error| error.to_string())?;
-    let voters: Vec<u64> = raft.voter_ids().collect();
-    let told = time.tell(&voters).ok_or("the voters' clocks are not known yet")?;
-    Ok((linearizer.read_log_id().index(), told))
-}
-
 impl ReadIndex {
     /// Starts the task.
     pub(crate) fn start(
@@ -66,10 +56,11 @@ impl ReadIndex {
         channels: Arc<Channels>,
         shared: Arc<Shared>,
         freshness: Arc<Freshness>,
-        time: LeaderTime,
+        leader_reads: LeaderReads,
         metrics: Arc<StoreMetrics>,
     ) -> Self {
         let (asks, receiver) = mpsc::channel(MAX_READERS);
+        let time = leader_reads.time.clone();
         let task = Task {
             line: Mutex::default(),
             raft: raft.clone(),
@@ -77,7 +68,7 @@ impl ReadIndex {
             channels,
             shared: Arc::clone(&shared),
             freshness: Arc::clone(&freshness),
-            time: time.clone(),
+            leader_reads,
         };
         let task = Arc::new(task);
         let ask = move || {
@@ -148,7 +139,7 @@ struct Task {
     channels: Arc<Channels>,
     shared: Arc<Shared>,
     freshness: Arc<Freshness>,
-    time: LeaderTime,
+    leader_reads: LeaderReads,
 }
 
 /// Asks once for all who have arrived, again and again.
@@ -208,7 +199,7 @@ impl Task {
             return Err(Unanswered);
         };
         if leader == self.node {
-            let answer = at_leader(&self.raft, &self.time).await;
+            let answer = self.leader_reads.read_index().await;
             if answer.is_err() {
                 tokio::time::sleep(Duration::from_millis(10)).await;
             }

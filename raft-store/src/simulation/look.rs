@@ -92,6 +92,12 @@ impl Node {
         *self.cluster.shared.installed.lock() > self.log.ends().0
     }
 
+    /// The last entry that it would announce to a leader now.
+    #[must_use]
+    pub fn announced_last(&self) -> Option<Position> {
+        self.cluster.last_held().map(position)
+    }
+
     /// The position and the checksum of each log entry from an index on.
     ///
     /// # Errors

@@ -1,0 +1,68 @@
+//! The leader's side of a `ReadIndex` (docs/store.md, rule 13).
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use openraft::LinearizerOption;
+use openraft::async_runtime::WatchReceiver;
+use raft_store_core::{Mutant, Timestamp};
+use tokio::time::{Instant, timeout_at};
+
+use super::leader_time::LeaderTime;
+use crate::net::HeartbeatAcks;
+use crate::types::Raft;
+
+/// How long the leader waits for a quorum's responses.
+const QUORUM_WAIT: Duration = Duration::from_millis(400);
+
+/// Why this node cannot confirm a read as the leader.
+#[derive(Debug, thiserror::Error)]
+pub(crate) enum LeaderReadError {
+    /// Raft has stopped, does not lead, or heard from no quorum.
+    #[error("{0}")]
+    Raft(String),
+    #[error("the leader changed during the read")]
+    LeaderChanged,
+    #[error("no quorum acknowledged a heartbeat in time")]
+    NoQuorum,
+    #[error("the voters' clocks are not known yet")]
+    ClocksUnknown,
+}
+
+/// Answers `ReadIndex` requests, this node's own and those of its followers.
+#[derive(Clone)]
+pub(crate) struct LeaderReads {
+    pub(crate) raft: Raft,
+    pub(crate) acks: Arc<HeartbeatAcks>,
+    pub(crate) time: LeaderTime,
+}
+
+impl LeaderReads {
+    /// An index that covers every write acknowledged before this call, and the time with which the leader would stamp an
+    /// entry now. Returns once a quorum has acknowledged heartbeats that were sent after this call began.
+    pub(crate) async fn read_index(&self) -> Result<(u64, Timestamp), LeaderReadError> {
+        let (first_heartbeat, deadline) = (self.acks.next_number(), Instant::now() + QUORUM_WAIT);
+        // openraft chooses the index and sends the heartbeats. Its own confirmation is not enough: it also counts late
+        // responses to appends, as if they belonged to newer requests (docs/adr/0056).
+        let option = LinearizerOption::new(Some(Duration::ZERO), true).with_wait_timeout(QUORUM_WAIT);
+        let linearizer = self.raft.get_read_linearizer(option).await;
+        let linearizer = linearizer.map_err(|error| LeaderReadError::Raft(error.to_string()))?;
+        let leader = *linearizer.read_log_id().committed_leader_id();
+        let (vote, membership) = {
+            let metrics = self.raft.server_metrics();
+            let metrics = metrics.borrow_watched();
+            (metrics.vote, Arc::clone(&metrics.membership_config))
+        };
+        if !Mutant::ConfirmedByAppends.lives() {
+            // The membership must be this leader's, not one that a successor has sent meanwhile.
+            if vote.leader_id != leader {
+                return Err(LeaderReadError::LeaderChanged);
+            }
+            let quorum = self.acks.wait_for_quorum(leader, first_heartbeat, membership.membership().get_joint_config());
+            timeout_at(deadline, quorum).await.map_err(|_| LeaderReadError::NoQuorum)?;
+        }
+        let voters: Vec<u64> = membership.voter_ids().collect();
+        let time = self.time.tell(&voters).ok_or(LeaderReadError::ClocksUnknown)?;
+        Ok((linearizer.read_log_id().index(), time))
+    }
+}
