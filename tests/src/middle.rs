@@ -1,10 +1,11 @@
 //! Somebody between the members who holds all their keys: TLS ends here and begins again, and what passes can be held
 //! back, swallowed or changed. What the members' own checks are worth beyond TLS is seen only so.
 
-use std::net::SocketAddr;
+use std::collections::BTreeMap;
+use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use anyhow::{Context as _, Result};
@@ -75,6 +76,14 @@ impl ClientCertVerifier for Anybody {
     }
 }
 
+/// What happens to the connections of one caller.
+#[derive(Clone, Copy, Debug, Default)]
+struct CallerFaults {
+    /// The least time between two pieces of responses on a connection.
+    response_gap: Duration,
+    drops_requests: bool,
+}
+
 /// What is done to what passes.
 #[derive(Debug, Default)]
 struct Will {
@@ -86,9 +95,18 @@ struct Will {
     swallowed: AtomicUsize,
     /// Everything is held back for that many milliseconds, or half as much again.
     hold: AtomicU64,
+    callers: Mutex<BTreeMap<IpAddr, CallerFaults>>,
 }
 
 impl Will {
+    fn callers(&self) -> MutexGuard<'_, BTreeMap<IpAddr, CallerFaults>> {
+        self.callers.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    fn faults_of(&self, caller: IpAddr) -> CallerFaults {
+        self.callers().get(&caller).copied().unwrap_or_default()
+    }
+
     fn change(&self, payload: &mut [u8]) {
         let mut change = self.change.lock().unwrap_or_else(PoisonError::into_inner);
         let (times, word) = &mut *change;
@@ -114,12 +132,20 @@ impl Will {
 /// A piece, and when it may go on.
 type Due = (Instant, Vec<u8>);
 
-/// Passes pieces on in their order, each when it is due.
-async fn pass(mut pieces: mpsc::Receiver<Due>, mut to: impl AsyncWrite + Unpin) -> Result<()> {
+/// Passes pieces on in their order, each when it is due, and pauses for `gap` after each.
+async fn pass(
+    mut pieces: mpsc::Receiver<Due>,
+    mut to: impl AsyncWrite + Unpin,
+    gap: impl Fn() -> Duration,
+) -> Result<()> {
     while let Some((due, piece)) = pieces.recv().await {
         tokio::time::sleep_until(due).await;
         to.write_all(&piece).await?;
         to.flush().await?;
+        let gap = gap();
+        if !gap.is_zero() {
+            tokio::time::sleep(gap).await;
+        }
     }
     Ok(())
 }
@@ -207,6 +233,23 @@ impl Middle {
         self.will.hold.store(u64::try_from(long.as_millis()).unwrap_or_default(), Ordering::Relaxed);
     }
 
+    /// Passes responses to `caller` one at a time, with `gap` between two on a connection. The rest form a backlog, which
+    /// goes on draining after the member has closed the connection.
+    pub fn throttle_responses(&self, caller: IpAddr, gap: Duration) {
+        self.will.callers().entry(caller).or_default().response_gap = gap;
+    }
+
+    /// Discards all further requests of `caller`. Responses to earlier ones still pass.
+    pub fn drop_requests(&self, caller: IpAddr) {
+        self.will.callers().entry(caller).or_default().drops_requests = true;
+    }
+
+    /// Undoes [`Self::throttle_responses`] and [`Self::drop_requests`], and ends all connections: they may lack frames.
+    pub fn restore_callers(&self) {
+        self.will.callers().clear();
+        self.cut();
+    }
+
     /// Ends all connections.
     pub fn cut(&self) {
         self.cuts.send_modify(|cut| *cut += 1);
@@ -240,6 +283,7 @@ impl Behind {
 
     async fn carry(&self, stream: TcpStream) -> Result<()> {
         stream.set_nodelay(true)?;
+        let source = stream.peer_addr()?.ip();
         let from = self.acceptor()?.accept(stream).await?;
         let certificate = from.get_ref().1.peer_certificates().and_then(<[_]>::first).cloned();
         let caller = certificate.and_then(|certificate| self.member(&certificate));
@@ -249,16 +293,17 @@ impl Behind {
         let to = connector.connect(ServerName::try_from("localhost")?, tcp).await?;
         let ((from_read, from_write), (to_read, to_write)) = (split(from), split(to));
         let ((ask, asked), (answer, answered)) = (mpsc::channel(PIECES), mpsc::channel(PIECES));
+        let gap = || self.will.faults_of(source).response_gap;
+        let responses = async { tokio::join!(self.answer(to_read, answer), pass(answered, from_write, gap)) };
         tokio::select! {
-            ended = self.ask(from_read, ask) => ended,
-            ended = self.answer(to_read, answer) => ended,
-            ended = pass(asked, to_write) => ended,
-            ended = pass(answered, from_write) => ended,
+            ended = self.ask(source, from_read, ask) => ended,
+            ended = pass(asked, to_write, || Duration::ZERO) => ended,
+            (read, written) = responses => read.and(written),
         }
     }
 
     /// Requests, frame by frame.
-    async fn ask(&self, mut from: impl AsyncRead + Unpin, to: mpsc::Sender<Due>) -> Result<()> {
+    async fn ask(&self, source: IpAddr, mut from: impl AsyncRead + Unpin, to: mpsc::Sender<Due>) -> Result<()> {
         let mut preface = vec![0; PREFACE];
         from.read_exact(&mut preface).await?;
         to.send((Instant::now(), preface)).await?;
@@ -269,6 +314,9 @@ impl Behind {
             let length = usize::try_from(u32::from_be_bytes([0, one, two, three]))?;
             let mut payload = vec![0; length];
             from.read_exact(&mut payload).await?;
+            if self.will.faults_of(source).drops_requests {
+                continue;
+            }
             if kind == DATA && length >= BULK {
                 self.will.change(&mut payload);
             }

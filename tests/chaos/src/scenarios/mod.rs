@@ -15,6 +15,7 @@ mod partitioned;
 mod paused;
 mod poison;
 mod power;
+mod slow_drain;
 mod trusted;
 mod upgraded;
 
@@ -34,6 +35,7 @@ pub(crate) fn rows() -> Vec<&'static Row> {
         members::ROWS,
         clocks::ROWS,
         middle::ROWS,
+        slow_drain::ROWS,
         crashes::ROWS,
         poison::ROWS,
         trusted::ROWS,
