@@ -1,5 +1,6 @@
 //! The clients: what each asks next, where, and what it makes of the answer.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use raft_store_core::{Freshness, Revision};
@@ -36,13 +37,24 @@ pub(crate) struct Clients {
     pub(crate) think: u64,
     /// Whether every call waits as long as any may.
     pub(crate) patient: bool,
+    /// Nodes that are sent no writes, as long as another is open.
+    pub(crate) read_only: BTreeSet<u64>,
 }
 
 impl Clients {
     pub(crate) fn new(think: u64, patient: bool) -> Self {
         let secrets = [0; FAMILIES as usize];
         let all = vec![Client::default(); CLIENTS];
-        Self { all, calls: 0, codes: Vec::new(), secrets, tokens: Vec::new(), think, patient }
+        Self {
+            all,
+            calls: 0,
+            codes: Vec::new(),
+            secrets,
+            tokens: Vec::new(),
+            think,
+            patient,
+            read_only: BTreeSet::new(),
+        }
     }
 
     /// Whether nobody waits for an answer.
@@ -59,7 +71,9 @@ impl Clients {
             }
             let op = self.all[at].again.take().unwrap_or_else(|| self.choose(at, rng));
             self.calls += 1;
-            let node = open[rng.random_range(0..open.len())];
+            let writable: Vec<u64> = open.iter().copied().filter(|node| !self.read_only.contains(node)).collect();
+            let nodes = if matches!(op, Op::Write(_)) && !writable.is_empty() { &writable } else { open };
+            let node = nodes[rng.random_range(0..nodes.len())];
             let within = [150, 400, 1_000, 2_000, 5_000][rng.random_range(0..5)];
             let within = if self.patient { 5_000 } else { within };
             let call = Call { id: self.calls, client: at, node, op, within: Duration::from_millis(within) };

@@ -1,5 +1,7 @@
 //! What goes wrong, when, and when it ends.
 
+mod connection;
+mod slow_drain;
 mod stranded;
 
 use std::collections::BTreeSet;
@@ -7,12 +9,15 @@ use std::time::Duration;
 
 use rand::RngExt;
 
+use self::slow_drain::SlowDrain;
 use self::stranded::Stranded;
 use crate::bench::Job;
+use crate::connections::{Shaping, SocketId};
+use crate::focus::Focus;
 use crate::world::{FLUSH_US, HOSTS, World};
 
 /// Every kind of fault, as coverage names it. Over a whole run each must have been activated.
-pub(crate) const KINDS: [&str; 22] = [
+pub(crate) const KINDS: [&str; 26] = [
     "crash-short",
     "crash-long",
     "power-cut",
@@ -20,6 +25,10 @@ pub(crate) const KINDS: [&str; 22] = [
     "one-way",
     "leader-cut",
     "stranded",
+    "slow-drain",
+    "slow-connection",
+    "one-way-delay",
+    "reset",
     "hold",
     "latency",
     "loss",
@@ -54,6 +63,10 @@ enum Undo {
     Off(usize),
     /// A leader that was heard and heard nothing is now cut off, with one follower.
     Strand(Stranded),
+    /// Sockets receive without delay again.
+    Shaping(Vec<SocketId>),
+    /// A host is sent writes again.
+    ReadOnly(usize),
 }
 
 #[derive(Default)]
@@ -68,6 +81,7 @@ pub(crate) struct Faults {
     /// Whose clock jumps. No other's does: offsets are remembered for ten seconds, and the median stands one wrong
     /// clock, not two.
     wrong: Option<usize>,
+    slow_drain: Option<SlowDrain>,
 }
 
 const fn pair(a: usize, b: usize) -> (usize, usize) {
@@ -79,6 +93,7 @@ impl Faults {
     pub(crate) fn step(&mut self, world: &mut World) {
         let tick = world.shared.borrow().tick;
         self.reached(world, tick);
+        self.advance_slow_drain(world, tick);
         let (over, rest): (Vec<_>, Vec<_>) =
             std::mem::take(&mut self.undo).into_iter().partition(|(at, _)| *at <= tick);
         self.undo = rest;
@@ -112,7 +127,9 @@ impl Faults {
     /// A new leader is cut from some of the others at once now and then, and now and then it dies: what it has begun is
     /// taken over by a third, or not.
     fn elected(&mut self, world: &mut World, tick: u64) {
-        if world.rules.elections == std::mem::replace(&mut self.elections, world.rules.elections) || world.strands {
+        if world.rules.elections == std::mem::replace(&mut self.elections, world.rules.elections)
+            || world.focus != Focus::Mixed
+        {
             return;
         }
         let leader = (0..HOSTS).rev().find(|at| world.leads(*at) && world.rules.newest() == Some(*at as u64));
@@ -154,14 +171,15 @@ impl Faults {
                 break other;
             }
         };
-        if world.strands {
-            self.strand(world, tick, &members);
-            return;
+        match world.focus {
+            Focus::Stranded => return self.strand(world, tick, &members),
+            Focus::SlowDrain => return self.begin_slow_drain(world, tick, &members),
+            Focus::Mixed => {}
         }
         let name = |at: usize| format!("n{}", at + 1);
         let (a, b) = (name(one), name(other));
         let lasts = |world: &mut World, from: u64, to: u64| tick + world.rng.random_range(from..to);
-        match world.rng.random_range(0..100) {
+        match world.rng.random_range(0..126) {
             0..16 => {
                 let long = world.rng.random_bool(0.35);
                 let until = if long { lasts(world, 2_000, 6_000) } else { lasts(world, 30, 600) };
@@ -242,7 +260,11 @@ impl Faults {
             }
             85..92 => drop(world.send(one, Job::Transfer)),
             92..96 => Self::grow(world, one),
-            96..100 => Self::shrink(world, one, other),
+            96..106 => Self::shrink(world, one, other),
+            106..115 => self.slow_connection(world, tick, one, other),
+            115..119 => self.one_way_delay(world, tick, one, other),
+            119..124 => connection::reset(world, one, other),
+            124..126 => self.begin_slow_drain(world, tick, &members),
             _ => {}
         }
     }
@@ -311,6 +333,8 @@ impl Faults {
                 self.links.remove(&pair(a, b));
             }
             Undo::Strand(stranded) => self.cut_off(world, stranded),
+            Undo::Shaping(sockets) => world.connections.shape(&sockets, Shaping::default()),
+            Undo::ReadOnly(at) => drop(world.shared.borrow_mut().clients.read_only.remove(&(at as u64 + 1))),
             Undo::Disk(at) => world.shared.borrow().hosts[at].flush_us.set(FLUSH_US),
             Undo::Clock(at) => world.shared.borrow().hosts[at].machine.skew_ms.set(0),
             Undo::Kill(at) => {
@@ -334,6 +358,7 @@ impl Faults {
     pub(crate) fn end(&mut self, world: &mut World) {
         let tick = world.shared.borrow().tick;
         self.members(world, tick);
+        self.schedule_slow_drain_end(tick);
         let mut undo = std::mem::take(&mut self.undo);
         undo.sort_by_key(|(at, _)| *at);
         undo.retain(|(_, it)| !matches!(it, Undo::Kill(_)));

@@ -12,6 +12,7 @@ use rand::{Rng, SeedableRng};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use turmoil::net::{TcpListener, TcpStream};
 
+use crate::connections::Connections;
 use crate::sync::Cell;
 
 /// The port of every member.
@@ -73,6 +74,9 @@ impl Env for Machine {
 /// turmoil's TCP, and a preamble instead of a certificate: the caller's id.
 pub(crate) struct Wire {
     pub(crate) node: u64,
+    /// The index of the host.
+    pub(crate) host: usize,
+    pub(crate) connections: Connections,
 }
 
 impl Net for Wire {
@@ -80,24 +84,30 @@ impl Net for Wire {
         Box::pin(async move {
             let mut stream = TcpStream::connect(address).await?;
             stream.write_all(&self.node.to_be_bytes()).await?;
-            Ok(Box::new(stream) as BoxedIo)
+            Ok(Box::new(self.connections.register(stream, self.host, true)?) as BoxedIo)
         })
     }
 }
 
 /// The listening side.
-pub(crate) struct Door(pub(crate) TcpListener);
+pub(crate) struct Door {
+    pub(crate) listener: TcpListener,
+    /// The index of the host.
+    pub(crate) host: usize,
+    pub(crate) connections: Connections,
+}
 
 impl Incoming for Door {
     fn accept(&mut self) -> BoxFuture<'_, io::Result<(BoxedIo, u64)>> {
         Box::pin(async move {
             loop {
-                let (mut stream, _) = self.0.accept().await?;
+                let (mut stream, _) = self.listener.accept().await?;
                 let mut preamble = [0; 8];
                 // A caller that goes before it has said who it is.
                 if let Ok(Ok(_)) =
                     tokio::time::timeout(Duration::from_millis(500), stream.read_exact(&mut preamble)).await
                 {
+                    let stream = self.connections.register(stream, self.host, false)?;
                     return Ok((Box::new(stream) as BoxedIo, u64::from_be_bytes(preamble)));
                 }
             }

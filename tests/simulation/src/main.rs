@@ -15,8 +15,10 @@
 
 mod bench;
 mod client;
+mod connections;
 mod faults;
 mod fleet;
+mod focus;
 mod machine;
 mod model;
 mod op;

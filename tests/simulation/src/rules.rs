@@ -81,8 +81,18 @@ impl Rules {
 
     /// What a member shows now; says whether that is new.
     pub(crate) fn check(&mut self, id: u64, node: &Node) -> Result<Option<Look>, Broken> {
+        // No simulated fault destroys flushed data, so no member has a reason to leave service.
+        let fault = node.why_stopped();
+        if !fault.is_empty() {
+            return Err(format!("node {id} has left service: {fault}"));
+        }
         let look = node.look();
-        if look.running && node.installs() {
+        // A leader refuses for good a member that announces too little, so this holds during an installation, too.
+        let (announced, applied) = (node.announced_last(), look.applied);
+        if announced < applied {
+            return Err(format!("announcement: node {id} announces {announced:?} but has applied {applied:?}"));
+        }
+        if node.installs() {
             return Ok(None);
         }
         let member = self.members.entry(id).or_default();
@@ -94,9 +104,6 @@ impl Rules {
         }
         if before == look && !restarted {
             return Ok(None);
-        }
-        if !look.running {
-            return Err(format!("node {id}: Raft has stopped: {}", node.why_stopped()));
         }
         Self::order(id, &look)?;
         if restarted {

@@ -17,7 +17,9 @@ use turmoil::{Builder, Sim};
 
 use crate::bench::{Bench, Birth, Host, Job, Proof, Shared, Ticket, work};
 use crate::client::Clients;
+use crate::connections::Connections;
 use crate::faults::Faults;
+use crate::focus::Focus;
 use crate::machine::{Door, Machine, PORT, Wire};
 use crate::oracle::{Broken, Oracle};
 use crate::report::{Coverage, Trace};
@@ -28,9 +30,6 @@ use crate::sync::Cell;
 pub(crate) const HOSTS: usize = 7;
 /// If the cluster is not up after this many ticks, the run fails.
 const BOOT: u64 = 15_000;
-/// One seed in this many has a cluster of five whose only fault, again and again, is a leader stranded with one
-/// follower.
-const STRANDS: u64 = 8;
 /// If the cluster has not healed after this many ticks, the run fails.
 const HEAL: u64 = 40_000;
 /// Ticks between two comparisons of digests.
@@ -46,8 +45,8 @@ pub(crate) struct World {
     pub(crate) rules: Rules,
     /// How many members the cluster begins with.
     pub(crate) first: usize,
-    /// Whether the only fault is a leader stranded with one follower (see [`STRANDS`]).
-    pub(crate) strands: bool,
+    pub(crate) focus: Focus,
+    pub(crate) connections: Connections,
     /// Which hosts are registered with turmoil.
     registered: [bool; HOSTS],
 }
@@ -71,7 +70,7 @@ fn host(index: usize, seed: u64) -> Host {
 }
 
 /// Runs a host's software from a start to the next crash.
-async fn live(shared: Shared, at: usize, first: usize) -> turmoil::Result {
+async fn live(shared: Shared, connections: Connections, at: usize, first: usize) -> turmoil::Result {
     let listener = TcpListener::bind((Ipv4Addr::UNSPECIFIED, PORT)).await?;
     let (parts, birth) = {
         let bench = shared.borrow();
@@ -89,8 +88,8 @@ async fn live(shared: Shared, at: usize, first: usize) -> turmoil::Result {
                 Duration::from_micros(from + u64::from_le_bytes(random) % (to - from))
             }),
             env: SharedEnv(Arc::clone(&host.machine) as _),
-            net: Arc::new(Wire { node: host.id }),
-            incoming: Box::new(Door(listener)),
+            net: Arc::new(Wire { node: host.id, host: at, connections: connections.clone() }),
+            incoming: Box::new(Door { listener, host: at, connections }),
             compaction: Compaction {
                 snapshot_bytes: 24 * 1024,
                 snapshot_interval: Duration::from_secs(2),
@@ -127,7 +126,8 @@ impl World {
     pub(crate) fn new(seed: u64, print: bool) -> Self {
         let mut rng = SmallRng::seed_from_u64(seed);
         simulation::seed(rng.random());
-        let strands = seed % STRANDS == STRANDS - 1;
+        let focus = Focus::of_seed(seed);
+        let strands = focus == Focus::Stranded;
         let first = if rng.random_bool(0.6) && !strands { 3 } else { 5 };
         let latency = Duration::from_millis(rng.random_range(3..25));
         let think = rng.random_range(3..40);
@@ -153,7 +153,16 @@ impl World {
             admitted: Vec::new(),
         };
         let shared = Rc::new(RefCell::new(bench));
-        let mut world = Self { sim, shared, rng, rules: Rules::default(), first, strands, registered: [false; HOSTS] };
+        let mut world = Self {
+            sim,
+            shared,
+            rng,
+            rules: Rules::default(),
+            first,
+            focus,
+            connections: Connections::default(),
+            registered: [false; HOSTS],
+        };
         for at in 0..first {
             world.shared.borrow_mut().hosts[at].known = true;
             world.start(at);
@@ -166,11 +175,11 @@ impl World {
         let name = self.shared.borrow().hosts[at].name.clone();
         let known = std::mem::replace(&mut self.registered[at], true);
         self.shared.borrow_mut().hosts[at].up = true;
-        let (shared, first) = (Rc::clone(&self.shared), self.first);
+        let (shared, connections, first) = (Rc::clone(&self.shared), self.connections.clone(), self.first);
         if known {
             self.sim.bounce(name.as_str());
         } else {
-            self.sim.host(name.as_str(), move || live(Rc::clone(&shared), at, first));
+            self.sim.host(name.as_str(), move || live(Rc::clone(&shared), connections.clone(), at, first));
         }
     }
 

@@ -29,7 +29,7 @@ fn the_same_seed_gives_the_same_trace_byte_for_byte() {
     }
 }
 
-/// The first ten have every kind of fault, the rarest once. `make chaos` runs five hundred.
+/// Together they have every kind of fault. `make chaos` runs five hundred.
 #[test]
 fn fourteen_seeds_pass_and_activate_every_kind_of_fault() {
     let run = simulate(&["run", "--seeds", "1..=14", "--jobs", "2", "--ticks", "10000"]);

@@ -2,7 +2,7 @@
 
 use rand::RngExt;
 
-use super::{Faults, Undo, pair};
+use super::{Faults, Undo, connection, pair};
 use crate::world::{HOSTS, World};
 
 /// A leader whose entries others have without its knowing, and the one follower that can still speak with it. The leader
@@ -22,9 +22,11 @@ pub(super) struct Stranded {
 
 /// So long, in ticks, a stranded leader waits for an entry to reach the others.
 const REACHES: u64 = 1_500;
+/// Ticks for which further entries reach the others. The leader's lease must outlast them.
+const REPLICATES: u64 = 150;
 
 /// The index of the last entry of a host's log, if its member is open.
-fn last(world: &World, at: usize) -> u64 {
+pub(super) fn last(world: &World, at: usize) -> u64 {
     let node = world.shared.borrow().hosts[at].node.clone();
     node.and_then(|node| node.look().last).map_or(0, |last| last.index)
 }
@@ -57,13 +59,13 @@ impl Faults {
         self.undo.push((tick + REACHES, Undo::Strand(stranded)));
     }
 
-    /// Cuts a stranded leader off as soon as the others have an entry of which it does not know so.
+    /// Cuts a stranded leader off soon after the others have an entry of which it does not know so.
     pub(super) fn reached(&mut self, world: &World, tick: u64) {
         for (at, undo) in &mut self.undo {
             if let Undo::Strand(Stranded { leader, follower, last: before, .. }) = undo {
                 let others = (0..HOSTS).filter(|at| at != leader && at != follower);
                 if others.map(|other| last(world, other)).any(|last| last > *before) {
-                    *at = (*at).min(tick);
+                    *at = (*at).min(tick + REPLICATES);
                 }
             }
         }
@@ -74,10 +76,12 @@ impl Faults {
         (0..HOSTS).map(|other| (of, other)).filter(|(a, b)| self.links.contains(&pair(*a, *b))).collect()
     }
 
-    /// Goes on with it: the others hear neither of the two any more, and elect another leader.
+    /// Goes on with it: the others hear neither of the two any more, and elect another leader. The follower
+    /// loses its connections and sends its attempts again, so the leader appends copies that it will have to discard.
     pub(super) fn cut_off(&mut self, world: &mut World, stranded: Stranded) {
         let Stranded { leader, follower, leader_until, follower_until, .. } = stranded;
         let tick = world.shared.borrow().tick;
+        connection::reset(world, leader, follower);
         for (one, after) in [(leader, leader_until), (follower, follower_until)] {
             let links = self.wrong_links(one);
             for (a, b) in &links {
