@@ -100,7 +100,7 @@ fuzz: setup-build ## fuzzing guided by coverage; TARGET=name (make fuzz TARGET=l
 	@$(STEP) 'fuzz' scripts/fuzz.sh $(or $(TARGET),all) $(or $(SECONDS),60)
 
 .PHONY: mutants
-mutants: ## twenty-one deliberate bugs, each of which a laboratory must catch; ARGS names some of them
+mutants: ## twenty-two deliberate bugs, each of which a laboratory must catch; ARGS names some of them
 	@$(STEP) 'set-up' scripts/setup.sh test
 	@$(STEP) 'build programs with deliberate bugs' cargo build --locked --workspace --bins --features woad/mutants,woad-simulation/mutants
 	@$(SH) 'mkdir -p "$$CARGO_TARGET_DIR/mutants"; cd "$$CARGO_TARGET_DIR/debug"; cp -f woad woadctl woad-simulation woad-chaos ../mutants'

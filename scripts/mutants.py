@@ -11,9 +11,8 @@ stands in tests/simulation/mutants.txt and tests/chaos/mutants.txt, a line each:
 
 A bug counts as caught when the laboratory ends with exit status 1 and says the word: the fault lab in one of three tries, the
 simulation with the seed of the last find or else with one of 1 to 200, which is then written into the file. The same seed or
-rows must pass without the bug, or they would catch anything. A bug that is in neither file has survived. One whose seed is
-`-` is known to be open: no seed shows it at present.
-Exit status 0 when all others are caught.
+rows must pass without the bug, or they would catch anything. A bug that is in neither file has survived.
+Exit status 0 when all are caught.
 """
 
 import os
@@ -36,7 +35,6 @@ PLAYED = ROOT / "tests/chaos/mutants.txt"
 TRIES = 3
 # Any change of the store changes what a seed does.
 SEEDS = range(1, 201)
-OPEN = "-"
 
 
 class Case:
@@ -53,7 +51,7 @@ class Case:
         others = [self.with_seed(seed) for seed in SEEDS if str(seed) != last]
         jobs = os.cpu_count() or 1
         batches = [others[at : at + jobs] for at in range(0, len(others), jobs)]
-        return batches if last == OPEN else [[self], *batches]
+        return [[self], *batches]
 
     def with_seed(self, seed):
         flag, _, *rest = self.arguments
@@ -155,7 +153,7 @@ def main(programs, wanted):
     unknown = sorted({case.name for case in cases} - set(everything))
     if unknown:
         sys.exit(f"mutants: no such bug: {', '.join(unknown)}")
-    laboratories, bad, still_open, started = Laboratories(programs), 0, 0, time.monotonic()
+    laboratories, bad, started = Laboratories(programs), 0, time.monotonic()
     print(f"{'deliberate bug':<30} {'caught by':<38} {'seconds':>7}  verdict", flush=True)
     for name in everything:
         if wanted and name not in wanted:
@@ -168,17 +166,14 @@ def main(programs, wanted):
             since = time.monotonic()
             found, verdict, said = laboratories.hunt(case)
             what = " ".join([found.laboratory, *found.arguments])
-            if verdict != "caught" and OPEN in case.arguments:
-                still_open += 1
-                verdict = "open: no seed shows it"
-            elif verdict != "caught":
+            if verdict != "caught":
                 bad += 1
                 print(said[-2000:], flush=True)
             elif found.arguments != case.arguments:
                 SIMULATED.write_text(noted(SIMULATED.read_text(), found))
                 verdict = f"caught by another seed than {case.arguments[1]}, which is noted"
             print(f"{name:<30} {what:<38} {time.monotonic() - since:>7.1f}  {verdict}", flush=True)
-    print(f"{len(everything)} bugs, {bad} not caught, {still_open} open, {time.monotonic() - started:.0f} s", flush=True)
+    print(f"{len(everything)} bugs, {bad} not caught, {time.monotonic() - started:.0f} s", flush=True)
     return 1 if bad else 0
 
 
@@ -200,8 +195,6 @@ class SelfTest(unittest.TestCase):
         seeds = [one.arguments[1] for batch in case.tries() for one in batch]
         self.assertEqual((seeds[0], seeds[1], len(seeds)), ("77", "1", len(SEEDS)))
         self.assertEqual(noted(text, case.with_seed(5)), text.replace("77", " 5"))
-        unseen = next(simulated("n - 10000 lost"))
-        self.assertEqual(unseen.tries()[0][0].arguments, ["--seed", "1", "--ticks", "10000"])
 
     def test_only_exit_1_with_the_word_counts(self):
         case = Case("n", "woad-simulation", [], "lost")
