@@ -32,6 +32,8 @@ pub(crate) struct Lines {
     what: &'static str,
     done: u64,
     of: Option<u64>,
+    /// Whether `of` may be too low or too high.
+    is_estimate: bool,
     last: Instant,
 }
 
@@ -39,7 +41,8 @@ impl Progress {
     /// A bar if standard error is a terminal; else lines, by `tell`.
     pub(crate) fn new(tell: impl Fn(&str) + Send + 'static) -> Self {
         if !io::stderr().is_terminal() {
-            let lines = Lines { tell: Box::new(tell), what: "", done: 0, of: None, last: Instant::now() };
+            let lines =
+                Lines { tell: Box::new(tell), what: "", done: 0, of: None, is_estimate: false, last: Instant::now() };
             return Self::Lines(Mutex::new(lines));
         }
         Self::Bar(Mutex::new(ProgressBar::hidden()))
@@ -55,15 +58,30 @@ impl Progress {
             Self::Lines(lines) => {
                 let mut lines = lines.lock();
                 (lines.what, lines.done, lines.of, lines.last) = (what, 0, of, Instant::now());
+                lines.is_estimate = false;
             }
             Self::Hidden => {}
+        }
+    }
+
+    /// A part of about so many records begins. The count is never shown against a total that it has passed.
+    pub(crate) fn begin_estimated(&self, what: &'static str, about: u64) {
+        self.begin(what, Some(about));
+        if let Self::Lines(lines) = self {
+            lines.lock().is_estimate = true;
         }
     }
 
     /// Some more are done.
     pub(crate) fn advance(&self, by: u64) {
         match self {
-            Self::Bar(bar) => bar.lock().inc(by),
+            Self::Bar(bar) => {
+                let bar = bar.lock();
+                if bar.length().is_some_and(|length| length < bar.position() + by) {
+                    bar.set_length(bar.position() + by);
+                }
+                bar.inc(by);
+            }
             Self::Lines(lines) => {
                 let mut lines = lines.lock();
                 lines.done += by;
@@ -80,7 +98,13 @@ impl Progress {
     pub(crate) fn end(&self) {
         match self {
             Self::Bar(bar) => bar.lock().finish_and_clear(),
-            Self::Lines(lines) => lines.lock().write(),
+            Self::Lines(lines) => {
+                let mut lines = lines.lock();
+                if lines.is_estimate {
+                    lines.of = None;
+                }
+                lines.write();
+            }
             Self::Hidden => {}
         }
     }
@@ -97,7 +121,8 @@ fn style(of: Option<u64>) -> ProgressStyle {
 
 impl Lines {
     fn write(&self) {
-        let of = self.of.map(|of| format!(" of {of}")).unwrap_or_default();
+        let about = if self.is_estimate { "about " } else { "" };
+        let of = self.of.filter(|of| *of >= self.done).map(|of| format!(" of {about}{of}")).unwrap_or_default();
         (self.tell)(&format!("{}: {}{of}", self.what, self.done));
     }
 }
@@ -113,7 +138,7 @@ mod tests {
         let told = Arc::new(Mutex::new(Vec::new()));
         let log = Arc::clone(&told);
         let tell = Box::new(move |line: &str| log.lock().push(line.to_owned()));
-        let lines = Lines { tell, what: "", done: 0, of: None, last: Instant::now() };
+        let lines = Lines { tell, what: "", done: 0, of: None, is_estimate: false, last: Instant::now() };
         let progress = Progress::Lines(Mutex::new(lines));
         for (what, of) in [("users", Some(3)), ("groups", None)] {
             progress.begin(what, of);
@@ -122,5 +147,26 @@ mod tests {
             progress.end();
         }
         assert_eq!(*told.lock(), ["users: 3 of 3", "groups: 3"]);
+    }
+
+    #[test]
+    fn a_count_never_passes_an_estimated_total() {
+        let told = Arc::new(Mutex::new(Vec::new()));
+        let log = Arc::clone(&told);
+        let tell = Box::new(move |line: &str| log.lock().push(line.to_owned()));
+        let lines = Lines { tell, what: "", done: 0, of: None, is_estimate: false, last: Instant::now() };
+        let progress = Progress::Lines(Mutex::new(lines));
+        let Progress::Lines(lines) = &progress else { unreachable!() };
+        progress.begin_estimated("records", 342);
+        for more in [300, 73] {
+            progress.advance(more);
+            lines.lock().write();
+        }
+        progress.end();
+        assert_eq!(*told.lock(), ["records: 300 of about 342", "records: 373", "records: 373"]);
+
+        let bar = ProgressBar::with_draw_target(Some(342), ProgressDrawTarget::hidden());
+        Progress::Bar(Mutex::new(bar.clone())).advance(373);
+        assert_eq!((bar.position(), bar.length()), (373, Some(373)));
     }
 }

@@ -58,7 +58,7 @@ pub(crate) async fn make(
     let (mut records, mut manifest) = (0, None);
     while let Some(frame) = frames.next().await.map_err(failed)? {
         match frame {
-            Frame::Begin(records) => progress.begin("records", Some(records)),
+            Frame::Begin(records) => progress.begin_estimated("records", records),
             Frame::Object(object, read) => {
                 // The manifest comes last, and makes it a backup.
                 if let Some(part) = manifest.replace(object) {
