@@ -82,6 +82,11 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "{{ $value }} accounts or clients of {{ $labels.job }} are to end at once: woadctl lifecycle show tells whose"}
+      - alert: WoadReviewHeld
+        expr: max by (job) (woad_reviews_held) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $value }} access reviews of {{ $labels.job }} wait for approval: woadctl review list shows which"}
       - alert: WoadIdentityManagerNeedsAttention
         expr: max by (job) (woad_identity_manager_warnings) > 0
         for: 15m

@@ -53,6 +53,8 @@ mod realms;
 mod registrations;
 #[cfg(test)]
 mod registrations_test;
+#[cfg(test)]
+mod restore_test;
 mod roles;
 #[cfg(test)]
 mod roles_test;
@@ -125,6 +127,8 @@ fn with_cluster(operations: Operations) -> Operations {
         .of_node_with(&of_cluster::JOIN, cluster::join)
         .with(of_cluster::STATUS, cluster::status::show)
         .with(of_cluster::CONFIRM_CUSTODY, cluster::confirm_custody)
+        .with(of_cluster::REVERTED, cluster::reverted::list)
+        .with(of_cluster::ACKNOWLEDGE_REVERTED, cluster::reverted::acknowledge)
         .with(of_cluster::CREATE_JOIN_TOKEN, cluster::create_join_token)
         .with(of_cluster::REMOVE, cluster::remove)
         .with(of_cluster::PROMOTE, cluster::roles::promote)

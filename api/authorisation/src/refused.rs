@@ -80,6 +80,12 @@ pub enum Refused {
     /// The campaign takes no answers.
     #[error("the campaign is not open: its list is being made, or it has ended")]
     ReviewNotOpen,
+    /// The campaign can no longer be changed.
+    #[error("the campaign is closed; begin a new one")]
+    ReviewClosed,
+    /// The campaign does not wait for approval.
+    #[error("the campaign is not held, so there is nothing to approve")]
+    ReviewNotHeld,
     /// Somebody answers for themselves.
     #[error("nobody confirms their own access")]
     OwnAccess,
@@ -128,6 +134,8 @@ impl Refusal for Refused {
             Self::Policies(..) => (Class::Invalid, "invalid-policies"),
             Self::Changed(..) => (Class::Changed, "changed"),
             Self::ReviewNotOpen => (Class::Conflict, "review-not-open"),
+            Self::ReviewClosed => (Class::Conflict, "review-closed"),
+            Self::ReviewNotHeld => (Class::Conflict, "review-not-held"),
             Self::OwnAccess => (Class::Conflict, "own-access"),
             Self::Taken(..) => (Class::Taken, "exists"),
             Self::TooEarly => (Class::Conflict, "upgrade-not-finalised"),

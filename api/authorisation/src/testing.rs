@@ -2,10 +2,11 @@
 
 use std::ops::Deref;
 
-use raft_store_core::{Tx, TxDecision, View};
+use raft_store_core::{Read as _, Revision, Tx, TxDecision, View};
 use serde_json::Value;
 use woad_identity::client::{ClientPatch, NewClient};
 use woad_identity::group::{self, NewGroup, Span};
+use woad_identity::restore::{self, RestorePlan, Restored};
 use woad_identity::role::{Holder, Role};
 use woad_identity::step::NoStep;
 use woad_identity::user::Provenance;
@@ -99,6 +100,34 @@ impl World {
         world.application("wiki");
         world.application("batch");
         world
+    }
+
+    /// The state as it is now, which does not change while this world goes on.
+    pub(crate) fn restore_point(&self) -> Self {
+        Self(TestRealm { memory: self.memory.fork(Revision(self.revision().0 + 1)) })
+    }
+
+    /// Restores this state, with `last` as the last one known.
+    pub(crate) fn restore(&self, last: &Self) -> Self {
+        let new = Self(TestRealm { memory: self.memory.fork(Revision(1 << 44)) });
+        let run = |past: &View<'_>, last: &View<'_>| {
+            let restored = Restored {
+                life: 1,
+                point: past.revision(),
+                point_time: past.now(),
+                backup: "backup-1".into(),
+                sessions_go_on: false,
+                left_out: Vec::new(),
+                by: root(),
+            };
+            let plan = RestorePlan::new(past, last, restore::withdrawals_since(past, last)?)?;
+            for step in plan.steps(past, last, &restored)? {
+                new.commit(|tx| step(tx).unwrap());
+            }
+            Ok(())
+        };
+        self.memory.look(|past| Ok(last.memory.look(|last| run(past, last)))).unwrap().unwrap();
+        new
     }
 
     pub(crate) fn application(&self, id: &str) {

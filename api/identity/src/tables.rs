@@ -1,10 +1,13 @@
-//! Every id this crate uses on disk, in one place: 100 to 999, never reused. And what each table holds of people.
+//! Every id this crate uses on disk, in one place: 100 to 999, never reused. And the life cycle of each table.
 
 use raft_store_core::fill::Fillable;
 use raft_store_core::{Abort, Declared, IndexId, MarkerId, SetId, Table, TableId, Tx};
 
 use crate::erasure::Search;
 use crate::ids::{RealmId, UserId};
+use crate::restore::lifecycle::{Lifecycle, OnExtract, OnRestore, OnScrub, TableLifecycle};
+use crate::restore::restriction::{clients, groups, policies, realms, users};
+use crate::restore::{hold, latest, rewrite};
 use crate::{
     app_role, audit, authorize, backchannel, client, code, consent, device, ending, erasure, exchange, factor,
     federation, figures, group, group_request, idm, imported, invitation, keys, last_use, letter_text, link,
@@ -42,9 +45,11 @@ pub(crate) enum OfPeople {
 pub(crate) type Remove = fn(&mut Tx<'_>, &RealmId, UserId, usize) -> Result<usize, Abort>;
 
 /// Declares all tables. A table type can take its id only from here, so that none is missing from `tables()`, with
-/// which every store is opened, nor in what a deletion looks at.
+/// which every store is opened, nor in what a deletion or a restore looks at.
+///
+/// After the arrow come, in this order: [`OfPeople`], the list of [`OnRestore`] actions, [`OnScrub`] and [`OnExtract`].
 macro_rules! tables {
-    ($($id:literal $name:ident: $table:ty => $of_people:expr,)+) => {
+    ($($id:literal $name:ident: $table:ty => $of_people:expr, [$($restore:expr),+], $scrub:expr, $extract:expr;)+) => {
         $(
             pub(crate) const $name: TableId = TableId($id);
             const _: () = assert!(<$table as Table>::ID.0 == $id, "the table has another's id");
@@ -61,115 +66,146 @@ macro_rules! tables {
 
         /// How each table is searched for what names somebody, in the same order.
         pub(crate) const SEARCHES: &[(TableId, Search)] = &[$(($name, Search::of::<$table>())),+];
+
+        /// What a restore, a scrubbed copy and an extract do to each table.
+        pub(crate) const LIFECYCLES: &[&dyn TableLifecycle] =
+            &[$(&Lifecycle::<$table>::new($of_people, &[$($restore),+], $scrub, $extract)),+];
     };
 }
 
 use OfPeople::{Cursor, Ending, Nobody, Passing, Removed, Stays, Themselves};
+use OnExtract::{OmittedForGroups, OmittedForUsers, Unrelated, Written};
+use OnRestore::{End, Hold, HoldOnRead, KeepLatest, KeepLatestBy, List, Repeat, RollBack};
+use OnScrub::{Keep, Omit, Renew, Rewrite};
 
 tables! {
-    100 REALMS: realm::Realms => Nobody,
-    101 REALM_SECRETS: realm::secrets::RealmSecrets => Nobody,
-    102 SIGNING_KEYS: keys::SigningKeys => Nobody,
+    100 REALMS: realm::Realms => Nobody, [List(realms::realm)], Rewrite(rewrite::realm), Unrelated;
+    101 REALM_SECRETS: realm::secrets::RealmSecrets => Nobody, [RollBack], Renew, Unrelated;
+    102 SIGNING_KEYS: keys::SigningKeys => Nobody, [KeepLatestBy(latest::signing_keys)], Renew, Unrelated;
     // Who changed a client's status last, by an id that leads to nobody then. Contacts and links are the client's own affair.
-    103 CLIENTS: client::Clients => Stays,
-    104 REVOKED_TOKENS: token::revoked::RevokedTokens => Nobody,
+    103 CLIENTS: client::Clients => Stays, [Repeat, List(clients::client)], Rewrite(rewrite::client), Unrelated;
+    104 REVOKED_TOKENS: token::revoked::RevokedTokens => Nobody, [Repeat], Omit, Unrelated;
     105 USERS: user::Users => Themselves,
+        [Repeat, List(users::user), Hold(hold::ACCOUNTS)], Rewrite(rewrite::user), Written;
     106 PASSWORDS: password::Passwords => Removed(1, |tx, realm, user, _| password::purge(tx, realm, user)),
-    107 GROUPS: group::Groups => Nobody,
+        [Repeat, List(users::password)], Omit, OmittedForUsers;
+    107 GROUPS: group::Groups => Nobody, [List(groups::group)], Rewrite(rewrite::group), Written;
     108 MEMBERSHIPS: group::Memberships => Removed(1, group::purge_memberships),
-    109 GROUP_MANAGERS: group::GroupManagers => Removed(1, group::purge_managements),
-    110 SESSIONS: session::Sessions => Removed(1, session::purge),
-    111 LOGIN_FAILURES: signin::LoginAttempts => Passing,
-    112 ONE_TIME_LINKS: link::OneTimeLinks => Ending,
-    113 CODES: code::Codes => Ending,
+        [Repeat, List(groups::membership), Hold(hold::MEMBERSHIPS)], Keep, Written;
+    109 GROUP_MANAGERS: group::GroupManagers => Removed(1, group::purge_managements), [Repeat], Keep, Written;
+    110 SESSIONS: session::Sessions => Removed(1, session::purge), [End], Omit, OmittedForUsers;
+    111 LOGIN_FAILURES: signin::LoginAttempts => Passing, [KeepLatest], Omit, Unrelated;
+    // Redeeming a link sets a password. A restore repeats that, which ends all links of the user.
+    112 ONE_TIME_LINKS: link::OneTimeLinks => Ending, [Repeat], Omit, Unrelated;
+    113 CODES: code::Codes => Ending, [KeepLatest], Omit, Unrelated;
     114 REFRESH_FAMILIES: refresh::RefreshFamilies => Removed(1, refresh::purge),
+        [Repeat, KeepLatestBy(latest::refresh_families)], Omit, OmittedForUsers;
     115 CONSENTS: consent::Consents => Removed(1, consent::purge),
+        [Repeat, List(users::consent)], Omit, OmittedForUsers;
     116 SCOPE_POLICIES: policy::ScopePolicies => Removed(1, policy::purge),
+        [List(policies::scope_policy)], Rewrite(rewrite::scope_policy), OmittedForUsers;
     117 LAST_LOGINS: signin::LastLogins => Removed(1, |tx, realm, user, _| signin::forget(tx, realm, user).map(usize::from)),
-    118 REALM_LOGOS: realm::Logos => Nobody,
-    119 ENDED_GRANTS: token::EndedGrants => Nobody,
-    120 REFUSAL_BATCHES: refusal::RefusalBatches => Nobody,
-    121 AUDIT_KEYS: audit::AuditKeys => Nobody,
-    122 AUDIT_CHECKPOINTS: audit::Checkpoints => Nobody,
-    123 AUDIT_RETENTIONS: audit::Retentions => Nobody,
-    124 GROUP_REMAINS: group::GroupRemains => Nobody,
-    125 CLUSTER_SETTINGS: settings::NewestSettings => Nobody,
-    126 PAST_LIVES: restore::PastLives => Nobody,
-    127 FORMER_CLUSTER_SETTINGS: settings::FormerSettings => Nobody,
-    128 HELD_END_DATES: restore::HeldEndDates => Removed(1, restore::purge_held),
-    129 VOS: voms::Vos => Nobody,
-    130 VO_SIGNERS: voms::VoSigners => Nobody,
+        [RollBack], Omit, OmittedForUsers;
+    118 REALM_LOGOS: realm::Logos => Nobody, [RollBack], Keep, Unrelated;
+    119 ENDED_GRANTS: token::EndedGrants => Nobody, [Repeat], Omit, Unrelated;
+    120 REFUSAL_BATCHES: refusal::RefusalBatches => Nobody, [RollBack], Omit, Unrelated;
+    121 AUDIT_KEYS: audit::AuditKeys => Nobody, [RollBack], Omit, Unrelated;
+    122 AUDIT_CHECKPOINTS: audit::Checkpoints => Nobody, [RollBack], Omit, Unrelated;
+    123 AUDIT_RETENTIONS: audit::Retentions => Nobody, [KeepLatestBy(latest::retentions)], Keep, Unrelated;
+    124 GROUP_REMAINS: group::GroupRemains => Nobody, [RollBack], Keep, Unrelated;
+    125 CLUSTER_SETTINGS: settings::NewestSettings => Nobody, [List(realms::cluster_settings)], Omit, Unrelated;
+    126 PAST_LIVES: restore::PastLives => Nobody, [RollBack], Keep, Unrelated;
+    127 FORMER_CLUSTER_SETTINGS: settings::FormerSettings => Nobody, [RollBack], Omit, Unrelated;
+    128 HELD_END_DATES: restore::HeldEndDates => Removed(1, restore::purge_held), [RollBack], Keep, Written;
+    129 VOS: voms::Vos => Nobody, [List(realms::vo)], Keep, Unrelated;
+    130 VO_SIGNERS: voms::VoSigners => Nobody, [KeepLatestBy(latest::vo_signers)], Omit, Unrelated;
     139 EXCHANGE_POLICIES: exchange::policy::ExchangePolicies => Nobody,
-    136 USED_ASSERTIONS: client::used_assertion::UsedAssertions => Nobody,
-    131 DEVICE_CODES: device::DeviceCodes => Ending,
+        [List(policies::exchange_policy)], Rewrite(rewrite::exchange_policy), Unrelated;
+    136 USED_ASSERTIONS: client::used_assertion::UsedAssertions => Nobody, [KeepLatest], Omit, Unrelated;
+    131 DEVICE_CODES: device::DeviceCodes => Ending, [End], Omit, Unrelated;
     132 CLIENT_OWNERS: client::registration::ClientOwners => Removed(2, client::registration::purge),
+        [Repeat], Keep, OmittedForUsers;
     // Removed or handed to another owner with the row of `CLIENT_OWNERS`.
-    133 REGISTRATIONS: client::registration::Registrations => Stays,
-    134 REGISTRATION_RATES: client::registration::RegistrationRates => Passing,
+    133 REGISTRATIONS: client::registration::Registrations => Stays, [Hold(hold::REGISTRATIONS)], Keep, Unrelated;
+    134 REGISTRATION_RATES: client::registration::RegistrationRates => Passing, [RollBack], Omit, Unrelated;
     140 REALM_SCOPES: realm_scope::RealmScopes => Nobody,
+        [List(policies::realm_scope)], Rewrite(rewrite::realm_scope), Unrelated;
     // With addresses, at most eleven days; a mail in doubt until an operator has decided.
-    142 OUTBOX: outbox::Outbox => Passing,
-    145 OUTBOX_CONTENTS: outbox::Contents => Passing,
-    144 USAGE_RULES: rules::UsageRules => Nobody,
-    154 RULE_REMINDERS: rules::RuleReminders => Cursor,
-    141 PENDING_SIGN_INS: pending::PendingSignIns => Ending,
+    142 OUTBOX: outbox::Outbox => Passing, [HoldOnRead(hold::MESSAGES)], Omit, Unrelated;
+    145 OUTBOX_CONTENTS: outbox::Contents => Passing, [RollBack], Omit, Unrelated;
+    144 USAGE_RULES: rules::UsageRules => Nobody, [List(policies::acceptable_use_policy)], Keep, Unrelated;
+    154 RULE_REMINDERS: rules::RuleReminders => Cursor, [RollBack], Omit, Unrelated;
+    141 PENDING_SIGN_INS: pending::PendingSignIns => Ending, [End], Omit, Unrelated;
     147 REGISTRATION_REQUESTS: registration::RegistrationRequests => Removed(1, registration::purge),
+        [List(users::registration_request)], Omit, OmittedForUsers;
     // With the invited address, until somebody has joined or the invitation has ended.
-    148 INVITATIONS: invitation::Invitations => Passing,
+    148 INVITATIONS: invitation::Invitations => Passing, [Repeat], Omit, OmittedForGroups;
     149 GROUP_REQUESTS: group_request::GroupRequests => Removed(1, group_request::purge),
+        [RollBack], Omit, OmittedForUsers;
     // It also names some members, until all are told that their membership ends.
-    155 END_NOTICES: group_request::EndNotices => Cursor,
-    150 LETTER_TEXTS: letter_text::LetterTexts => Nobody,
-    151 ENDINGS: ending::Endings => Removed(1, ending::purge),
+    155 END_NOTICES: group_request::EndNotices => Cursor, [RollBack], Omit, Unrelated;
+    150 LETTER_TEXTS: letter_text::LetterTexts => Nobody, [RollBack], Omit, Unrelated;
+    151 ENDINGS: ending::Endings => Removed(1, ending::purge), [HoldOnRead(hold::ENDINGS)], Omit, OmittedForUsers;
     153 LAST_USES: last_use::LastUses => Removed(1, last_use::purge),
+        [HoldOnRead(hold::LAST_USES)], Omit, OmittedForUsers;
     // Hashed addresses, for some hours.
-    152 MAIL_COUNTS: mail_count::MailCounts => Passing,
+    152 MAIL_COUNTS: mail_count::MailCounts => Passing, [RollBack], Omit, Unrelated;
     // Keyed hashes by which somebody erased is known again, and whom to look for while the erasure lasts.
-    146 ERASED_PEOPLE: erasure::ErasedPeople => Nobody,
-    156 EVENT_REMAINS: audit::EventRemains => Nobody,
-    157 DAILY_FIGURES: figures::DailyFigures => Nobody,
+    146 ERASED_PEOPLE: erasure::ErasedPeople => Nobody, [KeepLatestBy(latest::erasures)], Omit, Unrelated;
+    156 EVENT_REMAINS: audit::EventRemains => Nobody, [Repeat], Omit, Unrelated;
+    157 DAILY_FIGURES: figures::DailyFigures => Nobody, [RollBack], Omit, Unrelated;
     143 GIVEN_ROLES: role::GivenRoles => Removed(1, |tx, realm, user, _| role::purge(tx, realm, user)),
+        [Repeat, Hold(hold::ROLES)], Keep, OmittedForUsers;
     158 SECOND_FACTORS: factor::SecondFactors => Removed(1, |tx, realm, user, _| factor::purge(tx, realm, user)),
-    159 NEW_APPS: factor::NewApps => Ending,
-    160 USED_CHALLENGES: factor::UsedChallenges => Nobody,
+        [Repeat], Omit, OmittedForUsers;
+    159 NEW_APPS: factor::NewApps => Ending, [End], Omit, Unrelated;
+    160 USED_CHALLENGES: factor::UsedChallenges => Nobody, [KeepLatest], Omit, Unrelated;
     // For two weeks, so that clients are told also of a deletion.
-    161 SESSION_CLIENTS: backchannel::SessionClients => Ending,
+    161 SESSION_CLIENTS: backchannel::SessionClients => Ending, [RollBack], Omit, Unrelated;
     // With whom the client expects to sign in, for an hour at most.
-    162 PUSHED_REQUESTS: authorize::PushedRequests => Passing,
-    163 IDENTITY_MANAGERS: idm::IdentityManagers => Nobody,
-    164 SCIM_KEYS: idm::ScimKeys => Nobody,
+    162 PUSHED_REQUESTS: authorize::PushedRequests => Passing, [End], Omit, Unrelated;
+    163 IDENTITY_MANAGERS: idm::IdentityManagers => Nobody, [List(realms::identity_source)], Omit, Unrelated;
+    164 SCIM_KEYS: idm::ScimKeys => Nobody, [End], Omit, Unrelated;
     // With the names of some whom the last one left out, until the next.
-    165 SYNCHRONISATIONS: idm::Synchronisations => Passing,
+    165 SYNCHRONISATIONS: idm::Synchronisations => Passing, [RollBack], Omit, Unrelated;
     // Keyed hashes and masked ids. They outlive a person, so that a later import does not make them again.
-    166 IMPORTS: imported::Imports => Nobody,
-    167 INSTITUTES: idm::Institutes => Nobody,
+    166 IMPORTS: imported::Imports => Nobody, [RollBack], Omit, Unrelated;
+    167 INSTITUTES: idm::Institutes => Nobody, [List(realms::saml_idp)], Omit, Unrelated;
     // Sealed, for five minutes at most.
-    168 POSTED_ANSWERS: idm::PostedAnswers => Passing,
-    169 INSTITUTE_NAMES: session::InstituteNames => Ending,
-    170 SAML_ENTITIES: client::saml::SamlEntities => Nobody,
-    171 SAML_KEYS: saml::SamlKeys => Nobody,
-    172 FEDERATION_KEYS: federation::FederationKeys => Nobody,
+    168 POSTED_ANSWERS: idm::PostedAnswers => Passing, [RollBack], Omit, Unrelated;
+    169 INSTITUTE_NAMES: session::InstituteNames => Ending, [RollBack], Omit, Unrelated;
+    170 SAML_ENTITIES: client::saml::SamlEntities => Nobody, [RollBack], Omit, Unrelated;
+    171 SAML_KEYS: saml::SamlKeys => Nobody, [KeepLatest], Omit, Unrelated;
+    172 FEDERATION_KEYS: federation::FederationKeys => Nobody, [KeepLatest], Omit, Unrelated;
     173 ROLE_CATALOGUES: app_role::RoleCatalogues => Nobody,
+        [Repeat, List(groups::catalogue)], Rewrite(rewrite::catalogue), Unrelated;
     174 ROLE_ASSIGNMENTS: app_role::Assignments => Removed(1, app_role::purge),
+        [Repeat, List(groups::assignment), Hold(hold::APP_ROLES)], Keep, OmittedForUsers;
     // For a week, with who proposed it.
-    175 ROLE_PROPOSALS: app_role::Proposals => Passing,
-    176 POLICY_SETS: policy_set::PolicySets => Nobody,
-    177 POLICY_VERSIONS: policy_set::PolicyVersions => Nobody,
-    // A policy may name somebody by their id, which leads to nobody then.
-    178 POLICY_FILES: policy_set::PolicyFiles => Stays,
-    179 RECEIVERS: receiver::Receivers => Nobody,
-    180 RECEIVER_BOOKMARKS: receiver::Bookmarks => Nobody,
+    175 ROLE_PROPOSALS: app_role::Proposals => Passing, [RollBack], Omit, OmittedForUsers;
+    176 POLICY_SETS: policy_set::PolicySets => Nobody, [List(policies::policy_set)], Omit, Unrelated;
+    177 POLICY_VERSIONS: policy_set::PolicyVersions => Nobody, [RollBack], Omit, Unrelated;
+    // A policy may name somebody by their id, which leads to nobody then. It is free text, so no scrubbed copy has it.
+    178 POLICY_FILES: policy_set::PolicyFiles => Stays, [RollBack], Omit, Unrelated;
+    179 RECEIVERS: receiver::Receivers => Nobody, [List(realms::subscription)], Omit, Unrelated;
+    180 RECEIVER_BOOKMARKS: receiver::Bookmarks => Nobody, [HoldOnRead(hold::SUBSCRIPTIONS)], Omit, Unrelated;
     // Their id and what the service said if it refused them, until it has deleted the person, too.
-    181 SENT_PEOPLE: receiver::SentPeople => Stays,
-    182 REVIEWS: review::Reviews => Nobody,
+    181 SENT_PEOPLE: receiver::SentPeople => Stays, [KeepLatestBy(latest::sent_people)], Omit, Unrelated;
+    182 REVIEWS: review::Reviews => Nobody, [Hold(hold::REVIEWS)], Omit, OmittedForGroups;
     // Ids alone: the proof that access was reviewed.
-    183 REVIEW_ITEMS: review::ReviewItems => Stays,
+    183 REVIEW_ITEMS: review::ReviewItems => Stays, [RollBack], Omit, Unrelated;
     184 ORGANISATIONS: organisation::Organisations => Nobody,
-    185 CLIENT_FIGURES: figures::ClientFigures => Nobody,
-    186 APPLIED_ITEMS: crate::applied::AppliedItems => Nobody,
+        [List(groups::organisation)], Rewrite(rewrite::organisation), OmittedForGroups;
+    185 CLIENT_FIGURES: figures::ClientFigures => Nobody, [RollBack], Omit, Unrelated;
+    186 APPLIED_ITEMS: crate::applied::AppliedItems => Nobody, [RollBack], Omit, Unrelated;
     // Their id, enciphered, for as long as a token of theirs may live.
-    187 ERASED_SUBJECTS: token::ErasedSubjects => Stays,
-    195 QUEUE_LIMITS: outbox::QueueLimits => Nobody,
+    187 ERASED_SUBJECTS: token::ErasedSubjects => Stays, [RollBack], Omit, Unrelated;
+    // The id of a role's holder, until an operator applies or drops the date.
+    188 HELD_ROLE_ENDS: restore::HeldRoleEnds => Stays, [RollBack], Keep, Unrelated;
+    // Ids of users, until an operator acknowledges the list.
+    189 REVERTED_RESTRICTIONS: restore::RevertedRestrictions => Stays, [RollBack], Omit, Unrelated;
+    // The leader counts the queues again within seconds.
+    195 QUEUE_LIMITS: outbox::QueueLimits => Nobody, [RollBack], Omit, Unrelated;
 }
 
 /// Indexes that came to tables with records.

@@ -1,16 +1,20 @@
 //! `woadctl review …`
 
 use clap::{Args, Subcommand};
-use serde_json::json;
-use woad_wire::authorisation::{ANSWER, CREATE_REVIEW, REPORT, REVIEWS, ReviewAnswer};
+use serde_json::{Value, json};
+use woad_wire::authorisation::{
+    ANSWER, APPROVE_REVIEW, CANCEL_REVIEW, CREATE_REVIEW, EXTEND_REVIEW, ExtendReviewRequest, REPORT, REVIEWS,
+    ReviewAnswer,
+};
 
 use super::Operator;
 use super::moment::{Moment, end};
 use super::report::{self, Form};
 use super::role::HolderArgs;
 use crate::admin::Call;
+use crate::confirm::Confirmation;
 use crate::failure::Failure;
-use crate::table::{cell, columns, rows};
+use crate::table::{cell, columns, list, rows};
 
 #[derive(Subcommand)]
 pub(crate) enum Command {
@@ -24,6 +28,12 @@ pub(crate) enum Command {
     Keep(AnswerArgs),
     /// Withdraw an access, at once.
     Withdraw(AnswerArgs),
+    /// Give a campaign a later end. A held campaign takes answers again.
+    Extend(ExtendArgs),
+    /// Close a campaign without withdrawing what is unanswered.
+    Cancel(ConfirmedArgs),
+    /// Let a held campaign withdraw what is unanswered.
+    Approve(ConfirmedArgs),
 }
 
 #[derive(Args)]
@@ -48,7 +58,7 @@ pub(crate) struct CreateArgs {
     /// Until when it takes answers; a day is meant with all of it.
     #[arg(long, value_name = "MOMENT", value_parser = end)]
     ends: Moment,
-    /// Withdraw what nobody has confirmed by then.
+    /// Withdraw what nobody has confirmed by then. If that is more than 5 % and more than ten, it waits for approval.
     #[arg(long)]
     withdraw_unanswered: bool,
 }
@@ -78,6 +88,43 @@ pub(crate) struct AnswerArgs {
     /// The role, as wiki/editor; none in a campaign about a group.
     #[arg(long, value_name = "ROLE")]
     role: Option<String>,
+}
+
+#[derive(Args)]
+pub(crate) struct ExtendArgs {
+    #[command(flatten)]
+    campaign: Campaign,
+    /// The new end; a day is meant with all of it.
+    #[arg(long, value_name = "MOMENT", value_parser = end)]
+    ends: Moment,
+}
+
+#[derive(Args)]
+pub(crate) struct ConfirmedArgs {
+    #[command(flatten)]
+    campaign: Campaign,
+    #[command(flatten)]
+    confirmation: Confirmation,
+}
+
+impl ConfirmedArgs {
+    /// Asks before a campaign is changed, if it exists.
+    async fn confirm(&self, operator: &Operator, question: &str) -> Result<(), Failure> {
+        let Campaign { realm, id } = &self.campaign;
+        let is_it = |review: &Value| review.get("id").and_then(Value::as_u64) == Some(*id);
+        let (look, what) = (Call::ask(&REVIEWS, &[realm]), format!("campaign {id}"));
+        operator.confirm_listed(&self.confirmation, (look, "reviews"), is_it, (&what, "review list"), question).await
+    }
+}
+
+/// A line for each held campaign, with the ways to continue.
+fn held_notes(answer: &Value) -> String {
+    let held = list(answer, "reviews").iter().filter(|review| cell(review, "state") == "held");
+    let note = |review: &Value| {
+        let (id, count) = (cell(review, "id"), cell(review, "held"));
+        format!("campaign {id} would withdraw {count} unanswered: woadctl review approve, extend or cancel\n")
+    };
+    held.map(note).collect()
 }
 
 async fn answer(
@@ -110,6 +157,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
                     &["id", "state", "application", "group", "ends_ms", "withdraw_unanswered", "name"],
                 );
                 columns(&["ID", "STATE", "APPLICATION", "GROUP", "ENDS", "WITHDRAWS UNANSWERED", "NAME"], &rows)
+                    + &held_notes(answer)
             };
             operator.tell(Call::ask(&REVIEWS, &[&realm]), table).await
         }
@@ -119,5 +167,22 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
         }
         Command::Keep(args) => answer(operator, args, true).await,
         Command::Withdraw(args) => answer(operator, args, false).await,
+        Command::Extend(ExtendArgs { campaign: Campaign { realm, id }, ends }) => {
+            let call = Call::send(&EXTEND_REVIEW, &[&realm, &id.to_string()], &ExtendReviewRequest { ends_ms: ends.0 });
+            operator.order(call, format!("campaign {id} is extended")).await
+        }
+        Command::Cancel(args) => {
+            let Campaign { realm, id } = &args.campaign;
+            args.confirm(operator, &format!("Cancel campaign {id}? It can't be opened again.")).await?;
+            operator
+                .order(Call::ask(&CANCEL_REVIEW, &[realm, &id.to_string()]), format!("campaign {id} is cancelled"))
+                .await
+        }
+        Command::Approve(args) => {
+            let Campaign { realm, id } = &args.campaign;
+            args.confirm(operator, &format!("Withdraw every access that is unanswered in campaign {id}?")).await?;
+            let done = format!("campaign {id} withdraws what is unanswered");
+            operator.order(Call::ask(&APPROVE_REVIEW, &[realm, &id.to_string()]), done).await
+        }
     }
 }

@@ -138,7 +138,7 @@ async fn end_dates(admin: &Admin, realm: &str) -> Result<EndDates, Failure> {
         let group = held.get("group").and_then(Value::as_str).map(str::to_owned);
         Some(((text(held, "user").to_owned(), group), held.get("end_ms")?.as_u64()?))
     };
-    Ok(held.iter().filter_map(date).collect())
+    Ok(held.iter().filter(|held| held.get("role").is_none()).filter_map(date).collect())
 }
 
 fn write_person(out: &mut impl Write, mut person: Value, ends: &EndDates) -> std::io::Result<()> {

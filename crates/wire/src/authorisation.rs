@@ -47,6 +47,14 @@ pub struct ReviewAnswer {
     pub keep: bool,
 }
 
+/// A later end for a review campaign.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ExtendReviewRequest {
+    /// The new end, ms since 1970.
+    pub ends_ms: u64,
+}
+
 // The bodies that are a `Value` here are types of the domain, which the OpenAPI document describes.
 endpoints! {
     /// List the roles of applications.
@@ -93,6 +101,12 @@ endpoints! {
     CREATE_REVIEW: Post "/v1/realms/{realm}/reviews" [Required Value];
     /// Confirm or withdraw one access of a campaign.
     ANSWER: Post "/v1/realms/{realm}/reviews/{review}/answers" [Required ReviewAnswer];
+    /// Give a campaign a later end. A held campaign takes answers again.
+    EXTEND_REVIEW: Post "/v1/realms/{realm}/reviews/{review}/extend" [Required ExtendReviewRequest];
+    /// Close a campaign without withdrawing what is unanswered.
+    CANCEL_REVIEW: Post "/v1/realms/{realm}/reviews/{review}/cancel";
+    /// Let a held campaign withdraw what is unanswered.
+    APPROVE_REVIEW: Post "/v1/realms/{realm}/reviews/{review}/approve";
     /// List the organisations.
     ORGANISATIONS: Get "/v1/realms/{realm}/organisations" {"stale"};
     /// Make a group an organisation, or replace what it has as one.

@@ -62,6 +62,10 @@ endpoints! {
     STATUS: Get "/v1/cluster";
     /// Say that the recovery bundle is in safe custody.
     CONFIRM_CUSTODY: Post "/v1/cluster/custody";
+    /// List the changes that narrowed access and that a restore has reverted.
+    REVERTED: Get "/v1/cluster/reverted-restrictions" {"count" "after"};
+    /// Remove the first entries from the list of reverted restrictions. Changes no access.
+    ACKNOWLEDGE_REVERTED: Post "/v1/cluster/reverted-restrictions/acknowledge";
     /// Make a token by which one node may join.
     CREATE_JOIN_TOKEN: Post "/v1/cluster/join-tokens" [Optional JoinToken];
     /// Remove a member.

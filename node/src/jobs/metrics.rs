@@ -16,6 +16,7 @@ pub struct JobMetrics {
     pub(super) pending_deletions: IntGauge,
     pub(super) ending_certificates: IntGauge,
     pub(super) ends_waiting: IntGauge,
+    pub(super) reviews_held: IntGauge,
     pub(super) manager_warnings: IntGauge,
     pub(super) outbox: OutboxMetrics,
 }
@@ -45,6 +46,10 @@ impl JobMetrics {
             "woad_ends_waiting",
             "People and clients that are not suspended or removed until somebody agrees, since they are many; counted by the leader, 0 elsewhere.",
         )?;
+        let reviews_held = IntGauge::new(
+            "woad_reviews_held",
+            "Access reviews that revoke nothing until an administrator approves; counted by the leader, 0 elsewhere.",
+        )?;
         let manager_warnings = IntGauge::new(
             "woad_identity_manager_warnings",
             "Things to see to at identity managers: secrets, keys and certificates that end within 30 days, failed and waiting synchronisations; counted by the leader, 0 elsewhere.",
@@ -55,6 +60,7 @@ impl JobMetrics {
             pending_deletions,
             ending_certificates,
             ends_waiting,
+            reviews_held,
             manager_warnings,
             outbox: OutboxMetrics::new()?,
         })
@@ -69,6 +75,7 @@ impl JobMetrics {
             Box::new(self.pending_deletions.clone()),
             Box::new(self.ending_certificates.clone()),
             Box::new(self.ends_waiting.clone()),
+            Box::new(self.reviews_held.clone()),
             Box::new(self.manager_warnings.clone()),
         ];
         own.into_iter().chain(self.outbox.collectors()).collect()
@@ -85,6 +92,7 @@ impl JobMetrics {
         self.pending_deletions.set(0);
         self.ending_certificates.set(0);
         self.ends_waiting.set(0);
+        self.reviews_held.set(0);
         self.manager_warnings.set(0);
         self.outbox.count(&BTreeMap::new(), false);
     }

@@ -24,7 +24,9 @@ impl Job for Reviews {
 }
 
 async fn all(work: &Work) -> Result<(), StoreError> {
-    for campaign in work.store().view(&work.request(), Freshness::Local, review::due).await?.answer {
+    let found = work.store().view(&work.request(), Freshness::Local, review::due).await?.answer;
+    work.metrics.reviews_held.set(i64::try_from(found.held).unwrap_or(i64::MAX));
+    for campaign in found.due {
         let (mut cursor, caller) = (None, work.caller());
         while !work.is_over() {
             cursor = work

@@ -38,6 +38,9 @@ pub struct RestoreArgs {
     /// everybody, for instance. May be given several times.
     #[arg(long = "leave-out", value_name = "AUTHOR")]
     pub(super) leave_out: Vec<String>,
+    /// Print every later change that narrowed access and is not repeated. Default: the first 20 of each kind.
+    #[arg(long)]
+    pub(super) list_all: bool,
     /// End all tokens, also those that were given before that moment.
     #[arg(long)]
     pub(super) end_tokens: bool,

@@ -1,6 +1,7 @@
 //! Building the two states: that of the moment, and the last one known.
 
-use std::io::{self, Write};
+use std::collections::BTreeMap;
+use std::io::{self, Write as _};
 use std::time::{Duration, Instant};
 
 use futures::StreamExt as _;
@@ -8,31 +9,33 @@ use raft_store::RecoveryBundle;
 use raft_store::recovery::restore::{Restored, Restoring, StateOf};
 use raft_store::recovery::{Rebuild, Step, Until};
 use raft_store::trust::ClusterKey;
-use raft_store_core::audit::StoredEvent;
-use raft_store_core::{Abort, Chain, Read as _, Revision, Timestamp, Tx, View};
+use raft_store_core::{Abort, Revision, Timestamp, Tx, View};
 use woad_backup::{KeyRing, Target, open_segment};
-use woad_identity::restore::{
-    EndDates, Inventory, Kind, ShippedEvent, UsedFamilies, Withdrawals, begin_life, hold_end_dates, inventory,
-    keep_audit_events, repeat, summary, take_refresh_families, take_signing_keys, withdrawals,
-};
-use woad_identity::{Caller, audit, erasure, realm, restore, settings, token};
+use woad_identity::restore::{ExtractOmissions, Inventory, Kind, RestorePlan, extract_omissions, inventory};
+use woad_identity::{Caller, realm, restore, settings, token};
 
 use super::chains::Chains;
 use super::copy::Report;
-use super::moment::{Moment, utc};
+use super::moment::Moment;
 use super::plan::{Leg, Plan};
 use super::prove::Proven;
 use super::{Failure, RestoreArgs, parts};
 
 /// Time between two lines on how far it is.
 const TELL: Duration = Duration::from_secs(5);
-/// Audit events read at once.
-const EVENTS: usize = 1000;
 
 /// Both states.
 pub(super) struct States {
     pub(super) point: Rebuild,
     pub(super) last: Rebuild,
+}
+
+/// The records and audit chains of the state of the moment, as a report describes them.
+#[derive(Default)]
+pub(super) struct Contents {
+    pub(super) inventory: Inventory,
+    pub(super) chains: Chains,
+    extract_omissions: BTreeMap<String, ExtractOmissions>,
 }
 
 /// Tells on standard error how far reading a backup is.
@@ -141,72 +144,22 @@ pub(super) async fn states(
 
 /// The changes that the restore makes to the state of the moment.
 pub(super) struct Changes {
-    pub(super) withdrawals: Withdrawals,
+    pub(super) plan: RestorePlan,
     /// Entry and time of the moment.
-    point: (Revision, Timestamp),
-}
-
-fn named(chain: &str) -> Chain {
-    if chain.is_empty() { Chain::Cluster } else { Chain::Realm(chain.to_owned()) }
-}
-
-/// The events of one chain that came after the point, and whether some of them are not kept any more.
-fn events(past: &View<'_>, last: &View<'_>, chain: &str) -> Result<(Vec<StoredEvent>, bool), Abort> {
-    let (from, end) = (past.audit_head(chain)?.count, last.audit_head(chain)?.count);
-    let mut all = Vec::new();
-    let kept_after = last.audit_base(chain)?.head.count;
-    let mut next = from.max(kept_after) + 1;
-    while next <= end {
-        let mut some = last.audit_events(chain, next, EVENTS)?;
-        audit::complete(last, &named(chain), &mut some)?;
-        let Some(newest) = some.last() else { break };
-        next = newest.number + 1;
-        all.extend(some);
-    }
-    Ok((all, kept_after > from))
+    pub(super) point: (Revision, Timestamp),
 }
 
 impl Changes {
-    pub(super) fn of(states: &States) -> Result<Self, Failure> {
-        let found = states.point.view(|past| {
-            let found = states.last.view(|last| {
-                let realms = realm::list(past)?.into_iter().map(|realm| realm.key.to_string());
-                let (mut all, mut incomplete) = (Vec::new(), Vec::new());
-                for chain in std::iter::once(String::new()).chain(realms) {
-                    let (events, some_gone) = events(past, last, &chain)?;
-                    all.extend(events.into_iter().map(|event| (chain.clone(), event)));
-                    incomplete.extend(some_gone.then_some(chain));
-                }
-                all.sort_by_key(|(_, event)| event.index);
-                let events = all.iter().map(|(chain, event)| ShippedEvent {
-                    chain,
-                    body: &event.body,
-                    revision: event.index,
-                    stamp: event.stamp,
-                });
-                let gone = incomplete.iter().map(|chain| ShippedEvent {
-                    chain,
-                    body: b"",
-                    revision: last.revision(),
-                    stamp: last.now(),
-                });
-                withdrawals(past, last, gone.chain(events))
-            });
-            Ok(found)
-        })??;
-        Ok(Self { withdrawals: found, point: states.point.position() })
-    }
-
     /// What was restored, and how long it took to read and to write it, s.
     pub(super) fn report(
         &self,
         plan: &Plan<'_>,
-        (inventory, chains): (Inventory, Chains),
+        Contents { inventory, chains, extract_omissions }: Contents,
         proven: Option<Proven>,
         (read_seconds, write_seconds): (f64, f64),
     ) -> Report {
         let (backup, (index, time)) = (plan.point.backup, self.point);
-        let deleted = self.withdrawals.iter().filter(|one| one.kind == Kind::Deletion);
+        let deleted = self.plan.withdrawals.iter().filter(|one| one.kind == Kind::Deletion);
         Report {
             cluster: backup.manifest.about.cluster.clone(),
             backup: backup.manifest.name.clone(),
@@ -215,7 +168,9 @@ impl Changes {
             segments: plan.point.log.len(),
             index: index.0,
             time_ms: time.0,
-            repeated: self.withdrawals.len(),
+            repeated: self.plan.withdrawals.len(),
+            reverted: self.plan.reverted.len(),
+            extract_omissions,
             deleted_people: deleted.map(|one| one.object.to_string()).collect(),
             inventory,
             chains,
@@ -224,36 +179,23 @@ impl Changes {
             write_seconds,
         }
     }
-
-    /// Says what the new cluster will be like.
-    pub(super) fn tell(&self, end_tokens: bool, out: &mut impl Write) -> io::Result<()> {
-        let (index, time) = self.point;
-        writeln!(out, "\nThe new cluster begins with the state of {} (log entry {index}).", utc(time.0))?;
-        if self.withdrawals.is_empty() {
-            writeln!(out, "Nothing that took power away is known after it.")?;
-        } else {
-            writeln!(out, "What took power away after it is repeated (--leave-out AUTHOR spares one author's):")?;
-            write!(out, "{}", summary(&self.withdrawals))?;
-        }
-        let tokens = if end_tokens {
-            "All tokens end. People sign in again."
-        } else {
-            "Tokens given up to that moment go on, later ones end, and people sign in again. What happened after the last \
-             thing that was saved is not known: if something was revoked then, end all tokens with --end-tokens."
-        };
-        writeln!(out, "{tokens}")?;
-        writeln!(
-            out,
-            "Signing keys stay, so tokens of the old cluster are accepted: stop whatever is left of it before you start \
-             this one."
-        )
-    }
 }
 
 impl States {
-    /// What the state of the moment holds, and whether its audit chains hold.
-    pub(super) fn inventory(&self) -> Result<(Inventory, Chains), Failure> {
-        Ok(self.point.view(|view| Ok((inventory(view)?, Chains::verify(view)?)))?)
+    /// Reads the state of the moment and the last one, each at its own time.
+    pub(super) fn compare<A>(&self, look: impl FnOnce(&View<'_>, &View<'_>) -> Result<A, Abort>) -> Result<A, Failure> {
+        Ok(self.point.view(|past| Ok(self.last.view(|last| look(past, last))))??)
+    }
+
+    /// Examines the state of the moment for a report.
+    pub(super) fn contents(&self) -> Result<Contents, Failure> {
+        Ok(self.point.view(|view| {
+            Ok(Contents {
+                inventory: inventory(view)?,
+                chains: Chains::verify(view)?,
+                extract_omissions: extract_omissions(view)?,
+            })
+        })?)
     }
 
     /// Makes the new cluster.
@@ -290,7 +232,7 @@ pub(super) fn step<'a>(f: impl Fn(&mut Tx<'_>) -> Result<(), Abort> + 'a) -> Ste
     Box::new(f)
 }
 
-/// The domain's transactions, in the order that [`woad_identity::restore`] asks for.
+/// The domain's transactions, and those that the options ask for.
 fn steps<'a>(
     past: &View<'_>,
     last: &'a View<'a>,
@@ -298,34 +240,14 @@ fn steps<'a>(
     changes: &'a Changes,
     args: &RestoreArgs,
 ) -> Result<Vec<Step<'a>>, Abort> {
-    let mut all = vec![step(|tx| begin_life(tx, restored))];
+    let mut all = changes.plan.steps(past, last, restored)?;
     if args.copy.no_schedule {
         all.push(step(|tx| settings::update(tx, |all| all.backup = None, None, &Caller::system()).map(drop)));
     }
-    for realm in realm::list(past)? {
-        for person in erasure::erased_since(past, last, &realm.key)? {
-            all.push(step(move |tx| erasure::erase_again(tx, &person)));
+    if args.end_tokens {
+        for realm in realm::list(past)? {
+            all.push(step(move |tx| token::end_all(tx, &realm.key, &Caller::system()).map(drop)));
         }
     }
-    let mut dates = EndDates::new(past);
-    while let Some(some) = dates.next_step()? {
-        all.push(step(move |tx| hold_end_dates(tx, &some).map(drop)));
-    }
-    all.push(step(move |tx| keep_audit_events(tx, last, &Chain::Cluster).map(drop)));
-    for realm in realm::list(past)? {
-        let chain = Chain::Realm(realm.key.to_string());
-        all.push(step(move |tx| keep_audit_events(tx, last, &chain).map(drop)));
-        let id = realm.key.clone();
-        all.push(step(move |tx| take_signing_keys(tx, last, &id).map(drop)));
-        if args.end_tokens {
-            let id = realm.key;
-            all.push(step(move |tx| token::end_all(tx, &id, &Caller::system()).map(drop)));
-        }
-    }
-    let mut families = UsedFamilies::new(past, last);
-    while let Some(some) = families.next_step()? {
-        all.push(step(move |tx| take_refresh_families(tx, last, &some).map(drop)));
-    }
-    all.extend(changes.withdrawals.iter().map(|one| step(move |tx| repeat(tx, last, one).map(drop))));
     Ok(all)
 }

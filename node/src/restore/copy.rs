@@ -1,5 +1,6 @@
 //! Copies that live beside a cluster that goes on, and what programs are told of them.
 
+use std::collections::BTreeMap;
 use std::fs::{self, File, OpenOptions};
 use std::io::Write as _;
 use std::os::unix::fs::OpenOptionsExt as _;
@@ -7,7 +8,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use serde::Serialize;
-use woad_identity::restore::Inventory;
+use woad_identity::restore::{ExtractOmissions, Inventory};
 
 use super::Failure;
 use super::chains::Chains;
@@ -55,6 +56,10 @@ pub(super) struct Report {
     pub(super) time_ms: u64,
     /// What took power away after it and was repeated.
     pub(super) repeated: usize,
+    /// Changes after it that narrowed access and were not repeated.
+    pub(super) reverted: usize,
+    /// The kinds of records that `woadctl backup extract` leaves out, by realm.
+    pub(super) extract_omissions: BTreeMap<String, ExtractOmissions>,
     /// People who were deleted after it. They are there, suspended.
     pub(super) deleted_people: Vec<String>,
     /// The records.

@@ -16,11 +16,11 @@ use raft_store::recovery::restore::Restoring;
 use raft_store::trust::ClusterKey;
 use serde::{Deserialize, Serialize};
 use tokio::signal::unix::{SignalKind, signal};
-use woad_identity::restore::signing_faults;
+use woad_identity::restore::{RestorePlan, signing_faults, withdrawals_since};
 use woad_identity::settings::BackupSchedule;
 use zeroize::{Zeroize as _, Zeroizing};
 
-use super::build::{self, Changes};
+use super::build::{self, Contents};
 use super::{Failure, key_ring, plan, prove, remove_folder};
 use crate::backup::{PlaceError, open_place};
 use crate::config::Config;
@@ -200,9 +200,9 @@ async fn drill(order: &Order, name: &std::sync::mpsc::Sender<String>) -> Result<
     prove::prove(options.clone(), &target, (life, plan.point.backup), &ring).await?;
     let restoring = Restoring::begin(options.into()).map_err(Failure::from)?;
     let states = build::states(&restoring, &target, &plan, &ring, &keys).await?;
-    // What a restore would repeat has to be readable, too.
-    drop(Changes::of(&states)?);
-    let (inventory, chains) = states.inventory()?;
+    // What a restore would repeat or list has to be readable, too.
+    states.compare(|past, last| RestorePlan::new(past, last, withdrawals_since(past, last)?).map(drop))?;
+    let Contents { inventory, chains, .. } = states.contents()?;
     let signing = states.point.view(signing_faults).map_err(Failure::from)?;
     let faults: Vec<String> = inventory.faults.into_iter().chain(chains.broken_chains).chain(signing).collect();
     if faults.is_empty() { Ok(()) } else { Err(Fault::Checks(faults.join("; "))) }

@@ -8,6 +8,7 @@ pub(crate) mod drill;
 mod moment;
 mod parts;
 mod plan;
+mod preview;
 mod prove;
 mod scrub;
 mod tell;
@@ -22,8 +23,9 @@ use std::time::Instant;
 use raft_store::RecoveryBundle;
 use raft_store::recovery::restore::{RestoreError, Restoring};
 use raft_store::trust::ClusterKey;
+use raft_store_core::Read as _;
 use woad_backup::{BackupKey, Credentials, CryptoError, KeyRing, Target, TargetError};
-use woad_identity::restore::AuthorError;
+use woad_identity::restore::{AuthorError, RestorePlan, scrub_summary, withdrawals_since};
 
 use crate::config::Config;
 use crate::store::Options;
@@ -171,17 +173,22 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Failur
         None => Restoring::begin(Options::from(config).into())?,
     };
     let states = build::states(&restoring, &target, &plan, &keys, &cluster_keys).await?;
-    let mut changes = build::Changes::of(&states)?;
+    let mut withdrawals = states.compare(withdrawals_since)?;
     for author in &args.leave_out {
-        let left = changes.withdrawals.without_author(author)?;
+        let left = withdrawals.without_author(author)?;
         writeln!(out, "left out: what {author} did after that moment ({left} changes)").map_err(stdout())?;
     }
+    let changes = build::Changes {
+        plan: states.compare(|past, last| RestorePlan::new(past, last, withdrawals))?,
+        point: states.point.position(),
+    };
     if scrubbing.is_some() {
-        scrub::tell(password.is_some(), &mut out).map_err(stdout())?;
+        scrub::tell(&states.point.view(scrub_summary)?, password.is_some(), &mut out).map_err(stdout())?;
     } else {
-        changes.tell(args.end_tokens, &mut out).map_err(stdout())?;
+        preview::write_plan(&changes.plan, changes.point, args, &mut out).map_err(stdout())?;
     }
-    let found = report.is_wanted().then(|| states.inventory()).transpose()?.unwrap_or_default();
+    preview::write_level(states.point.view(|view| Ok(view.level()))?, &mut out).map_err(stdout())?;
+    let found = report.is_wanted().then(|| states.contents()).transpose()?.unwrap_or_default();
     let read_seconds = reading.elapsed().as_secs_f64();
     if !confirmed(args)? {
         writeln!(out, "\nNothing was changed. To go on, say --yes").map_err(stdout())?;

@@ -15,21 +15,21 @@ use raft_store::RecoveryBundle;
 use raft_store::backup::StateCopy;
 use raft_store::env::{Env as _, SystemEnv};
 use raft_store::recovery::restore::{Restored, Restoring, StateOf};
-use raft_store::recovery::{Loading, Rebuild, Step};
+use raft_store::recovery::{Loading, Rebuild};
 use raft_store::trust::earlier_keys::EarlierKeys;
 use raft_store::trust::join_tokens::JoinTokens;
 use raft_store::trust::keyring::{self, DataKeys};
 use raft_store_core::key::Key as _;
 use raft_store_core::layout::row_key;
-use raft_store_core::{Abort, Request, Table as _, View};
+use raft_store_core::{Request, Table as _, View};
 use tokio::signal::unix::{SignalKind, signal};
 use woad_identity::password::{self, HashParams, PasswordHash};
 use woad_identity::restore::{
-    Scrub, Scrubbed, Stays, fresh_secrets, give_password, note_scrub, password_steps, renew, scrub,
+    ScrubSummary, Scrubbed, Stays, fresh_secrets, give_password, note_scrub, password_steps, renew, scrub_steps,
 };
-use woad_identity::{erasure, realm};
 
 use super::build::{States, step};
+use super::preview::write_names;
 use super::{Failure, remove_folder};
 use crate::config::Config;
 use crate::store::{Member, Options, opener};
@@ -130,24 +130,14 @@ fn rewrite(
     let newest = last.view(keyring::next_number)?;
     let scrubbed = Cell::new(Scrubbed::default());
     let made = last.view(|known| {
-        let steps = |past: &View<'_>| rewriting(past, known, &scrubbed);
+        let steps = |past: &View<'_>| {
+            let (steps, found) = scrub_steps(past, known)?;
+            scrubbed.set(found);
+            Ok(steps)
+        };
         Ok(tokio::task::block_in_place(|| restoring.finish(point, &last, bundle, &steps)))
     });
     Ok((made??.bundle, newest, scrubbed.get()))
-}
-
-fn rewriting<'a>(past: &View<'_>, last: &View<'_>, scrubbed: &Cell<Scrubbed>) -> Result<Vec<Step<'a>>, Abort> {
-    let (mut all, mut found) = (Vec::new(), Scrub::new(past));
-    for realm in realm::list(past)? {
-        for person in erasure::erased_since(past, last, &realm.key)? {
-            all.push(step(move |tx| erasure::erase_again(tx, &person)));
-        }
-    }
-    while let Some(some) = found.next_step()? {
-        all.push(step(move |tx| scrub(tx, &some)));
-    }
-    scrubbed.set(found.found());
-    Ok(all)
 }
 
 /// Copies what may go along from the running first life.
@@ -242,7 +232,7 @@ fn read_password(path: &Path) -> Result<PasswordHash, Failure> {
 }
 
 /// Says what a copy for tests will be like.
-pub(super) fn tell(has_password: bool, out: &mut impl Write) -> io::Result<()> {
+pub(super) fn tell(summary: &ScrubSummary, has_password: bool, out: &mut impl Write) -> io::Result<()> {
     let sign_in = if has_password {
         "Everybody signs in with the password for tests."
     } else {
@@ -250,12 +240,15 @@ pub(super) fn tell(has_password: bool, out: &mut impl Write) -> io::Result<()> {
     };
     writeln!(
         out,
-        "\nThe copy for tests has the same realms, groups, clients and policies, and as many people in the same groups.\n\
-         replaced  people's names, logins (person-1, …) and e-mail addresses; names of clients; signing keys\n\
-         removed   everything else that is known of people; passwords, certificates, SSH keys, linked accounts; secrets and\n          \
-                   keys of clients, and where those live that people registered; sessions, tokens, approvals; descriptions and\n          \
-                   what labels say; contacts; the audit log; settings, and with them the schedule of backups\n\
-         stay      ids of records, which whoever knows the cluster can compare, and names of groups\n\
-         {sign_in} Clients need new secrets: woadctl client rotate-secret."
+        "\nThe copy for tests has as many people in the same groups, as person-1, person-2 and so on. Ids of records stay, which \
+         whoever knows the cluster can compare, and so do names of groups, roles and scopes."
+    )?;
+    write_names("Unchanged", &summary.kept, out)?;
+    write_names("Without personal data, free text, secrets and keys", &summary.rewritten, out)?;
+    write_names("Generated again", &summary.renewed, out)?;
+    write_names("Not in the copy", &[&["audit log"], &summary.omitted[..]].concat(), out)?;
+    writeln!(
+        out,
+        "{sign_in} Clients need new secrets: woadctl client rotate-secret. The copy has no schedule of backups."
     )
 }

@@ -21,6 +21,7 @@ async fn members(world: &World, group: &str) -> Result<Vec<String>> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_deleted_group_comes_back_with_its_members() -> Result<()> {
     let world = World::start().await?;
+    world.realm_call(&["role", "grant", "main", "auditor", "--user", "anna"]).await?;
     let before = world.back_up().await?["backup"]["index"].to_string();
     for group in ["physics/muons", "physics"] {
         for name in ["anna", "ben"] {
@@ -45,6 +46,7 @@ async fn a_deleted_group_comes_back_with_its_members() -> Result<()> {
     let told = String::from_utf8_lossy(&output.stderr).into_owned();
     answer(&output)?;
     ensure!(told.contains("2 groups, 1 people") && told.contains("1 members were deleted since"), "{told}");
+    ensure!(told.lines().any(|line| line.contains("not in the file") && line.contains("given roles")), "{told}");
     let made = world.realm_call(&["import", "--realm", "main", "--file", &path]).await?;
     ensure!(made["group"]["created"] == json!(2) && made["user"]["existed"] == json!(1), "{made}");
     ensure!(members(&world, "physics/muons").await? == ["anna"] && members(&world, "physics").await? == ["anna"]);

@@ -35,6 +35,7 @@ pub(crate) const CAUSED: [&str; 17] = [
     "WoadNodeSealed",
     "WoadOverloaded",
     "WoadPeerCertificateEnds",
+    "WoadReviewHeld",
     "WoadSignInsRefused",
 ];
 const DAY: i64 = 24 * 3600;
@@ -96,10 +97,18 @@ impl World {
     /// More people than may be suspended without a question, who have a day left.
     async fn end_many(&self) -> Result<()> {
         let (admin, realm) = (&self.cluster.node(0)?.admin, &self.realm.id);
+        let roles = format!("/v1/realms/{realm}/application-roles");
+        admin.send("PUT", &format!("{roles}?role=leaver"), "application/json", "{}".into()).await?.expect(204)?;
         for number in 0..11 {
             let person = json!({ "user_name": format!("leaver-{number}"), "end_time_ms": 1 });
             admin.post(&format!("/v1/realms/{realm}/users"), &person).await?.expect(201)?;
+            let grant = json!({ "role": "leaver", "user": format!("leaver-{number}") });
+            admin.post(&format!("{roles}/assignments"), &grant).await?.expect(200)?;
         }
+        // Nobody answers this review of their role, which has ended when the clocks are set right.
+        let now_ms = self.cluster.node(0)?.figure("clock_ms").await?;
+        let review = json!({ "name": "leavers", "ends_ms": now_ms + 86_400_000, "withdraw_unanswered": true });
+        admin.post(&format!("/v1/realms/{realm}/reviews"), &review).await?.expect(201)?;
         let warned = async || {
             let answer = admin.get(&format!("/v1/realms/{realm}/lifecycle")).await.ok()?.json().ok()?;
             let ends = answer.get("ends")?.as_array()?;
@@ -206,7 +215,10 @@ impl World {
             node.ready().await?;
         }
         self.prometheus
-            .fires(&["WoadMailStuck", "WoadEndsWait", "WoadIdentityManagerNeedsAttention"], 2 * PATIENCE)
+            .fires(
+                &["WoadMailStuck", "WoadEndsWait", "WoadIdentityManagerNeedsAttention", "WoadReviewHeld"],
+                2 * PATIENCE,
+            )
             .await
     }
 

@@ -6,10 +6,10 @@ use serde::Serialize;
 use woad_authorisation::review::{self, NewReview, ReviewView};
 use woad_authorisation::{holder, role};
 use woad_http::Problem;
-use woad_wire::authorisation::ReviewAnswer;
+use woad_wire::authorisation::{ExtendReviewRequest, ReviewAnswer};
 
 use crate::answer::Created;
-use crate::call::{Call, not_found};
+use crate::call::{Call, ClusterCall, not_found};
 
 /// Review campaigns, the newest first.
 #[derive(Serialize, JsonSchema)]
@@ -32,8 +32,28 @@ pub(super) async fn create(call: Call<NewReview>) -> Result<Created<ReviewId>, P
     Ok(Created { location: None, replayed: false, body: ReviewId { id } })
 }
 
+/// The campaign's number in the path.
+fn number(call: &ClusterCall) -> Result<u64, Problem> {
+    call.parameter(1).parse().map_err(|_| not_found("campaign", "no-such-review"))
+}
+
+pub(super) async fn extend(call: Call<ExtendReviewRequest>) -> Result<(), Problem> {
+    let number = number(&call)?;
+    call.change(|tx, realm| review::extend(tx, realm, number, call.body.ends_ms, &call.caller)).await
+}
+
+pub(super) async fn cancel(call: Call) -> Result<(), Problem> {
+    let number = number(&call)?;
+    call.change(|tx, realm| review::cancel(tx, realm, number, &call.caller)).await
+}
+
+pub(super) async fn approve(call: Call) -> Result<(), Problem> {
+    let number = number(&call)?;
+    call.change(|tx, realm| review::approve(tx, realm, number, &call.caller)).await
+}
+
 pub(super) async fn answer(call: Call<ReviewAnswer>) -> Result<(), Problem> {
-    let number = call.parameter(1).parse().map_err(|_| not_found("campaign", "no-such-review"))?;
+    let number = number(&call)?;
     let ReviewAnswer { user, group, role, keep } = &call.body;
     let answered = call.change(|tx, realm| {
         let holder = holder(tx, realm, (user.as_deref(), group.as_deref()), &call.caller)?;

@@ -4,6 +4,7 @@ pub(crate) mod agreement;
 pub(crate) mod everybody;
 pub(crate) mod figures;
 pub(crate) mod programs;
+pub(crate) mod reverted;
 pub(crate) mod roles;
 pub(crate) mod status;
 pub(crate) mod support;

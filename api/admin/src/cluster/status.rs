@@ -120,8 +120,10 @@ pub(crate) struct StatusView {
     fault: Option<String>,
     members: Vec<MemberView>,
     health: HealthView,
-    /// End dates of accounts and memberships that don't count since a restore; no more than 1000 are counted.
+    /// End dates of accounts, memberships and roles that don't count since a restore; no more than 1000 are counted.
     held_end_dates: usize,
+    /// Changes that narrowed access, that a restore has reverted and no operator has acknowledged; no more than 1000 are counted.
+    reverted_restrictions: usize,
     /// Realms that browsers can't reach where this node asks them for a certificate.
     without_certificates: Vec<WithoutCertificates>,
     /// The schedule of backups; null: there is none, or nothing is known of it yet.
@@ -146,6 +148,7 @@ pub(crate) async fn show(call: Call) -> Result<Json<StatusView>, Problem> {
     // A node that can't read its state still tells the rest.
     let held = call.view(Freshness::Local, |view| Ok(restore::count_held(view, MOST_COUNTED)?)).await;
     let held_end_dates = held.unwrap_or_default();
+    let reverted = call.view(Freshness::Local, |view| Ok(restore::count_reverted(view, MOST_COUNTED)?)).await;
     let without_certificates = call.view(Freshness::Local, |view| Ok(without_certificates(&call, view)?)).await;
     let members = status.members.into_iter().map(|member| MemberView {
         id: member.id.0,
@@ -193,6 +196,7 @@ pub(crate) async fn show(call: Call) -> Result<Json<StatusView>, Problem> {
         members: members.collect(),
         health: status.health.with(call.running.findings.clone()).into(),
         held_end_dates,
+        reverted_restrictions: reverted.unwrap_or_default(),
         without_certificates: without_certificates.unwrap_or_default(),
         backups: call.running.backups.as_ref().and_then(|backups| backups.status()),
     }))

@@ -1,13 +1,15 @@
-//! End dates of accounts and memberships that don't count since a restore.
+//! End dates of accounts, memberships and roles that don't count since a restore.
 
 use axum::Json;
-use raft_store_core::{Abort, Stored, Tx, View};
+use data_encoding::HEXLOWER;
+use raft_store_core::{Abort, Key as _, Stored, Tx, View};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::Problem;
 use woad_identity::access::Seen;
 use woad_identity::group::ROOT;
-use woad_identity::restore::{self, HeldEndDates};
+use woad_identity::restore::{self, AnyRole, HeldEndDates, HeldRoleEnds, HeldRoleKey};
+use woad_identity::role::Holder;
 use woad_identity::step::{NoStep, Step};
 use woad_identity::{Caller, GroupId, RealmId, UserId};
 
@@ -17,21 +19,63 @@ use crate::call::{Call, ClusterCall, bad};
 /// Largest page. Each date that is put back is a transaction.
 const MAX_PAGE: usize = 100;
 
-type Key = (RealmId, UserId, GroupId);
+/// What a cursor among the roles begins with. They come after all accounts and memberships.
+const ROLE_CURSOR: &str = "role-";
+
+/// The key of a held date in either table.
+enum Key {
+    Date((RealmId, UserId, GroupId)),
+    Role(HeldRoleKey),
+}
+
+/// A position in the list.
+enum Cursor {
+    Date(UserId, GroupId),
+    Role(Holder, AnyRole),
+}
+
+impl Key {
+    fn to_cursor(&self) -> String {
+        match self {
+            Self::Date((_, user, group)) => format!("{user}/{group}"),
+            Self::Role((_, holder, role)) => {
+                format!("{ROLE_CURSOR}{}", HEXLOWER.encode(&(*holder, role.clone()).to_bytes()))
+            }
+        }
+    }
+}
+
+impl Cursor {
+    fn parse(text: &str) -> Option<Self> {
+        if let Some(hex) = text.strip_prefix(ROLE_CURSOR) {
+            let (holder, role) = <(Holder, AnyRole)>::from_bytes(&HEXLOWER.decode(hex.as_bytes()).ok()?).ok()?;
+            return Some(Self::Role(holder, role));
+        }
+        let (user, group) = text.split_once('/')?;
+        Some(Self::Date(UserId::parse(user).ok()?, GroupId::parse(group).ok()?))
+    }
+}
 
 /// A held date.
 #[derive(Serialize, JsonSchema)]
 struct HeldView {
+    /// Empty for a role that a group has.
     user: String,
     /// Absent: they are gone.
     #[serde(skip_serializing_if = "Option::is_none")]
     user_name: Option<String>,
-    /// The group whose membership ends; absent: the account ends.
+    /// The group whose membership ends, or that has the role. Without a group and a role, the account ends.
     #[serde(skip_serializing_if = "Option::is_none")]
     group: Option<String>,
     /// Its full name.
     #[serde(skip_serializing_if = "Option::is_none")]
     group_name: Option<String>,
+    /// The role that ends.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    role: Option<String>,
+    /// The later end that the role was given after the restore point, and that applies meanwhile; absent: it has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    extended_ms: Option<u64>,
     end_ms: u64,
     /// Since when it does not count.
     held_ms: u64,
@@ -46,6 +90,25 @@ impl HeldView {
             user_name: seen.user(user)?.map(|user| user.row.user_name),
             group: group.map(|group| group.to_string()),
             group_name: group.map(|group| seen.full_name(group)).transpose()?.flatten(),
+            role: None,
+            extended_ms: None,
+            end_ms: held.row.end_ms,
+            held_ms: held.row.held_ms,
+        })
+    }
+
+    fn of_role(seen: Seen<'_, View<'_>>, held: &Stored<HeldRoleEnds>) -> Result<Self, Abort> {
+        let (user, group) = match held.key.1 {
+            Holder::Person(user) => (Some(user), None),
+            Holder::Group(group) => (None, Some(group)),
+        };
+        Ok(Self {
+            user: user.map(|user| user.to_string()).unwrap_or_default(),
+            user_name: user.map(|user| seen.user(user)).transpose()?.flatten().map(|user| user.row.user_name),
+            group: group.map(|group| group.to_string()),
+            group_name: group.map(|group| seen.full_name(group)).transpose()?.flatten(),
+            role: Some(held.key.2.to_string()),
+            extended_ms: Some(held.row.extended_ms).filter(|end| *end != 0),
             end_ms: held.row.end_ms,
             held_ms: held.row.held_ms,
         })
@@ -84,26 +147,28 @@ pub(crate) struct Settled {
     next: Option<String>,
 }
 
-/// A place in the list: user and group.
-fn place(text: &str) -> Result<(UserId, GroupId), Problem> {
-    let parsed =
-        text.split_once('/').and_then(|(user, group)| Some((UserId::parse(user).ok()?, GroupId::parse(group).ok()?)));
-    parsed.ok_or_else(|| bad("after: no page of this list ended so"))
-}
-
 /// The dates of the page that is asked for, each as it is shown, and where the next one begins.
 async fn page(call: &ClusterCall) -> Result<(Vec<(Key, HeldView)>, Option<String>), Problem> {
     let count = call.page_size(MAX_PAGE)?;
-    let after = call.text("after").map(place).transpose()?;
+    let after =
+        call.text("after").map(|text| Cursor::parse(text).ok_or_else(|| bad("after: no page of this list ended so")));
+    let after = after.transpose()?;
     let named = call.text("user").map(UserRef::lenient);
     call.read(|view| {
         let realm = call.realm(view)?.key;
         let seen = call.see(view, &realm)?;
         let of = named.as_ref().map(|named| named.find(seen)).transpose()?.map(|user| user.key.1);
-        let found = seen.held_end_dates(of, after, count)?;
-        let next = found.last().filter(|_| found.len() == count).map(|last| format!("{}/{}", last.key.1, last.key.2));
-        let shown = found.into_iter().map(|held| Ok((held.key.clone(), HeldView::new(seen, &held)?)));
-        Ok((shown.collect::<Result<_, Abort>>()?, next))
+        let (dates, after_role) = match &after {
+            None => (seen.held_end_dates(of, None, count)?, None),
+            Some(Cursor::Date(user, group)) => (seen.held_end_dates(of, Some((*user, *group)), count)?, None),
+            Some(Cursor::Role(holder, role)) => (Vec::new(), Some((*holder, role.clone()))),
+        };
+        let roles = seen.held_role_ends(of, after_role, count - dates.len())?;
+        let dates = dates.iter().map(|held| Ok((Key::Date(held.key.clone()), HeldView::new(seen, held)?)));
+        let roles = roles.iter().map(|held| Ok((Key::Role(held.key.clone()), HeldView::of_role(seen, held)?)));
+        let shown = dates.chain(roles).collect::<Result<Vec<_>, Abort>>()?;
+        let next = shown.last().filter(|_| shown.len() == count).map(|(key, _)| key.to_cursor());
+        Ok((shown, next))
     })
     .await
 }
@@ -114,11 +179,19 @@ pub(crate) async fn list(call: Call) -> Result<Json<HeldPage>, Problem> {
 }
 
 pub(crate) async fn apply(call: Call) -> Result<Json<Settled>, Problem> {
-    settle(&call, |tx, key, caller| restore::apply_held(tx, key, caller).step()).await
+    settle(&call, |tx, key, caller| match key {
+        Key::Date(key) => restore::apply_held(tx, key, caller).step(),
+        Key::Role(key) => restore::apply_held_role_end(tx, key, caller).step(),
+    })
+    .await
 }
 
 pub(crate) async fn drop_held(call: Call) -> Result<Json<Settled>, Problem> {
-    settle(&call, |tx, key, caller| restore::drop_held(tx, key, caller).step().map(|()| false)).await
+    settle(&call, |tx, key, caller| match key {
+        Key::Date(key) => restore::drop_held(tx, key, caller).step().map(|()| false),
+        Key::Role(key) => restore::drop_held_role_end(tx, key, caller).step().map(|()| false),
+    })
+    .await
 }
 
 /// Takes the dates of a page off the list, one by one. `act` says whether one counts again.

@@ -8,7 +8,7 @@ use woad_identity::keys::KeyCache;
 use super::progress::Target;
 use super::receiver::Kind;
 use super::signal;
-use super::told::{LOST, Message, Told};
+use super::told::{LOST, Message, RESTORED, Told};
 use crate::time::moment;
 
 /// Events that are read at once.
@@ -49,7 +49,9 @@ impl Target {
         }
         let wanted = &self.receiver.row.events;
         let fits = |name: &String| if name.ends_with('.') { event.what.starts_with(name) } else { event.what == *name };
-        if event.what.is_empty() || !(wanted.is_empty() || event.what == LOST || wanted.iter().any(fits)) {
+        if event.what.is_empty()
+            || !(wanted.is_empty() || [LOST, RESTORED].contains(&&*event.what) || wanted.iter().any(fits))
+        {
             return Ok(Ok(None));
         }
         let mut data = Map::new();

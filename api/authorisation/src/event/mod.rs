@@ -16,6 +16,6 @@ mod tests;
 
 pub use message::EVENTS_AT_ONCE;
 pub use progress::{Attempt, Key, Target, advance, due};
-pub(crate) use receiver::ledger;
 pub use receiver::{Kind, ReceiverFields, ReceiverView, Resume, delete, list, set, switch_off, switch_on};
 pub use told::{Message, Told};
+pub(crate) use woad_identity::receiver::ledger;

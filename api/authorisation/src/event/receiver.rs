@@ -88,11 +88,6 @@ impl std::fmt::Debug for ReceiverFields {
     }
 }
 
-/// Under which name the people of a SCIM service are noted. A later receiver of the same id may be another service.
-pub(crate) fn ledger(receiver: &Stored<Receivers>) -> String {
-    format!("{} {}", receiver.key.1, receiver.row.created_ms)
-}
-
 fn origin(url: &str) -> String {
     Url::parse(url).map(|url| url.origin().ascii_serialization()).unwrap_or_default()
 }

@@ -7,12 +7,11 @@ use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{Abort, Read, Stored, Tx, TxDecision, View};
 use serde_json::{Value, json};
 use woad_identity::app_role::Catalogues;
-use woad_identity::receiver::{SentPeople, SentPerson};
+use woad_identity::receiver::{SentPeople, SentPerson, ledger};
 use woad_identity::user::Users;
 use woad_identity::{ClientId, UserId, domain, text};
 
 use super::progress::Target;
-use super::receiver::ledger;
 use super::told::{LOST, Told};
 
 /// People whom one step of a pass looks at.
@@ -158,6 +157,8 @@ impl Target {
         let sent = read.get::<SentPeople>(&self.sent_key(person))?.map(|stored| stored.row);
         let wanted = match domain::user::get(read, realm, person)? {
             Some(user) => self.resource(read, &user, &external_id)?.map_or(Wanted::Off, Wanted::Active),
+            // Nobody deleted this user, so their data at the service stays.
+            None if sent.as_ref().is_some_and(|sent| sent.lost_in_restore) => Wanted::Off,
             None => Wanted::Gone,
         };
         let is_due = match (&wanted, &sent) {
@@ -203,7 +204,9 @@ impl Target {
                 Some(SentPerson { active: kept.active || !digest.is_empty(), digest: Vec::new(), ..kept })
             }
             Outcome::Taken(id) => {
-                Some(SentPerson { remote_id: id.clone(), active: !digest.is_empty(), digest, refusal: String::new() })
+                let (active, refusal) = (!digest.is_empty(), String::new());
+                let lost_in_restore = kept.lost_in_restore && !active;
+                Some(SentPerson { remote_id: id.clone(), active, digest, refusal, lost_in_restore })
             }
             Outcome::Refused(why) => Some(SentPerson { digest, refusal: text::one_line(why, 200), ..kept }),
             Outcome::Absent => None,

@@ -210,3 +210,32 @@ fn only_administrators_set_up_receivers_and_only_with_https() {
     refused(world.receiver(&json!({ "url": URL, "events": ["user.craete"] })), "events");
     refused(world.receiver(&json!({ "url": URL, "secret": "short" })), "24 to 64 bytes");
 }
+
+#[test]
+fn after_a_restore_a_scim_target_deactivates_users_who_were_created_since() {
+    let last = World::new();
+    let staff = last.group(1, "staff", None);
+    last.receiver(&json!({ "kind": "scim", "url": URL, "groups": ["staff"] })).unwrap();
+    let past = last.restore_point();
+    let eve = last.crowd(1)[0];
+    for member in [eve, MIRA] {
+        last.join(member, staff);
+    }
+    assert_eq!(last.provision().len(), 2);
+
+    let new = past.restore(&last);
+    new.run(|tx| switch_on(tx, &vo(), "crm", Resume::default(), &root())).unwrap();
+    assert_eq!(new.provision(), [(MIRA, "off"), (eve, "off")]);
+    assert_eq!(new.provision(), [], "the account is not deleted later either");
+}
+
+#[test]
+fn every_webhook_is_told_of_a_restore() {
+    let last = World::new();
+    last.receiver(&json!({ "url": URL, "events": ["user."] })).unwrap();
+    let new = last.restore_point().restore(&last);
+    new.run(|tx| switch_on(tx, &vo(), "crm", Resume::default(), &root())).unwrap();
+    let bodies = new.deliver();
+    assert_eq!(types(&bodies), ["realm.restore"]);
+    assert!(bodies[0].contains("\"point_ms\":"), "{bodies:?}");
+}

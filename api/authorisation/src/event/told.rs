@@ -6,10 +6,12 @@ use serde_json::{Map, Value, json};
 use woad_identity::audit::Said;
 
 /// The details of events that are passed on.
-const DETAILS: [&str; 10] =
-    ["user", "client", "role", "left", "parent", "session", "sid", "starts_ms", "ends_ms", "kind"];
+const DETAILS: [&str; 11] =
+    ["user", "client", "role", "left", "parent", "session", "sid", "starts_ms", "ends_ms", "kind", "point_ms"];
 /// The name of the event that stands for those which retention has removed before they were sent.
 pub(super) const LOST: &str = "events.lost";
+/// The event that says that a restore has undone the events after `point_ms`. Every webhook gets it, whichever events it has chosen.
+pub(super) const RESTORED: &str = "realm.restore";
 
 /// An event of a realm's chain.
 #[derive(Clone, Debug, PartialEq, Eq)]

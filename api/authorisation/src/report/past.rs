@@ -121,13 +121,13 @@ impl Past {
                 let left: Vec<GroupId> = texts("left").filter_map(|id| GroupId::parse(id).ok()).collect();
                 self.memberships.get_mut(&member()?)?.retain(|id, _| !left.contains(id));
             }
-            "app_role.define" => {
+            "app_role.define" | "app-role-includes" => {
                 self.roles.insert(
                     RoleName::parse(&said.object).ok()?,
                     texts("includes").filter_map(|name| RoleName::parse(name).ok()).collect(),
                 );
             }
-            "app_role.delete" => self.forget_roles(|role| role.to_string() == said.object),
+            "app_role.delete" | "app-role-deletion" => self.forget_roles(|role| role.to_string() == said.object),
             "client.delete" | "client.expire" => self.forget_roles(|role| role.application() == said.object),
             "user.grant_app_role" | "group.grant_app_role" => {
                 self.given.entry(holder()?).or_default().insert(role()?, span);

@@ -56,7 +56,7 @@ pub fn answer(
 ) -> Done<()> {
     let review = readable(tx, realm, number, caller)?.row;
     access::may(tx, realm, caller, answering(&review))?;
-    if review.opened_ms == 0 || review.ends_ms <= tx.now().0 {
+    if review.opened_ms == 0 || review.closed_ms != 0 || review.ends_ms <= tx.now().0 {
         return Refused::ReviewNotOpen.stop();
     }
     let item = tx.get::<ReviewItems>(&(realm.clone(), number, holder, role.to_owned()))?.ok_or(Refused::NoReview)?;

@@ -14,9 +14,9 @@ use crate::time::DAY_MS;
 
 const MAX_REVIEWS: usize = 1_000;
 const MAX_NAME: usize = 100;
-const MAX_DAYS: u64 = 366;
+pub(super) const MAX_DAYS: u64 = 366;
 /// How long a campaign is kept after its end: until the next yearly audit has seen it.
-const KEPT_MS: u64 = 400 * DAY_MS;
+pub(super) const KEPT_MS: u64 = 400 * DAY_MS;
 
 /// A campaign to be.
 #[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
@@ -96,6 +96,7 @@ pub(crate) fn readable(read: &impl Read, realm: &RealmId, number: u64, caller: &
 
 /// A campaign.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
+#[expect(clippy::struct_excessive_bools, reason = "independent fields of a JSON object")]
 pub struct ReviewView {
     /// Its number.
     pub id: u64,
@@ -105,15 +106,22 @@ pub struct ReviewView {
     pub application: Option<String>,
     /// The full name of the group whose members are.
     pub group: Option<String>,
-    /// `collecting`, `open` or `closed`.
+    /// `collecting`, `open`, `held`, `closed` or `cancelled`.
     pub state: &'static str,
     /// Until when it takes answers, ms since 1970.
     pub ends_ms: u64,
     /// Whether what nobody has confirmed by then is withdrawn.
     pub withdraw_unanswered: bool,
+    /// How many unanswered items a held campaign would withdraw; zero in any other state.
+    pub held: u64,
+    /// Whether a restore may have lost answers. Such a campaign is held at its end if anything is unanswered.
+    pub restored: bool,
     /// Whether the caller may answer.
     #[serde(skip)]
     pub answers: bool,
+    /// Whether the caller may extend or cancel it, or approve it if it is held.
+    #[serde(skip)]
+    pub can_control: bool,
 }
 
 /// The campaigns that the caller may see, the newest first.
@@ -121,12 +129,15 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Done<Vec<Revie
     access::may(view, realm, caller, Right::ReadGroups)?;
     let stored =
         if view.level() < Level::PEOPLE { Vec::new() } else { view.scan::<Reviews>(realm, None, MAX_REVIEWS)? };
+    let can_control = view.level() >= Level::RELEASE_0_4 && find::has(view, realm, caller, Right::Administer)?;
     let mut all = Vec::new();
     for Stored { key, row, .. } in stored.into_iter().rev() {
         if !find::has(view, realm, caller, reading(&row))? {
             continue;
         }
         let state = match row.opened_ms {
+            _ if row.cancelled => "cancelled",
+            _ if row.held != 0 => "held",
             _ if row.ends_ms <= view.now().0 => "closed",
             0 => "collecting",
             _ => "open",
@@ -136,6 +147,9 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Done<Vec<Revie
         all.push(ReviewView {
             id: key.1,
             answers: state == "open" && find::has(view, realm, caller, answering(&row))?,
+            can_control: can_control && state != "closed" && state != "cancelled",
+            held: row.held,
+            restored: row.restored,
             group: group.transpose()?,
             name: row.name,
             application: Some(row.application).filter(|id| !id.is_empty()),

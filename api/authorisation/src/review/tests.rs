@@ -2,11 +2,15 @@
 
 use std::time::Duration;
 
+use raft_store_core::apply::Position;
+use raft_store_core::memory::PlainSealer;
+use raft_store_core::{Batch, Kv as _, Level, Timestamp, Tx, View};
+use woad_identity::review::ReviewItems;
 use woad_identity::role::Holder::Person;
-use woad_identity::{Caller, UserId, group};
+use woad_identity::{Caller, UserId, domain, group};
 
 use super::*;
-use crate::testing::{ADA, BEN, DENIED, MIRA, World, cells, hour, refused, root, vo};
+use crate::testing::{ADA, BEN, DENIED, MIRA, World, cells, gid, hour, refused, root, vo};
 
 impl World {
     fn campaign(&self, application: Option<&str>, group: Option<&str>) {
@@ -17,12 +21,38 @@ impl World {
 
     /// What the job does.
     fn upkeep(&self) {
-        for key in self.memory.look(due).unwrap() {
+        for key in self.memory.look(due).unwrap().due {
             let mut at = None;
             while let Some(next) = self.memory.run(|tx| step(tx, &key, at.as_ref(), &Caller::job("reviews"))).unwrap() {
                 at = Some(next);
             }
         }
+    }
+
+    /// A campaign that is open for an hour, about the group `cms` with so many members.
+    fn with_members(count: u8) -> (Self, Vec<UserId>) {
+        let world = Self::new();
+        let (group, members) = (world.group(1, "cms", None), world.crowd(count));
+        for member in &members {
+            world.join(*member, group);
+        }
+        world.campaign(None, Some("cms"));
+        world.upkeep();
+        (world, members)
+    }
+
+    fn end_of_the_hour(&self) {
+        self.pass(Duration::from_secs(3600));
+        self.upkeep();
+    }
+
+    fn state(&self) -> (&'static str, u64) {
+        let review = self.look(|view| list(view, &vo(), &root())).unwrap().remove(0);
+        (review.state, review.held)
+    }
+
+    fn members(&self) -> usize {
+        self.memory.look(|view| domain::group::members(view, &vo(), gid(1), None, 100)).unwrap().len()
     }
 
     fn answer(&self, (person, role): (UserId, &str), keep: bool, caller: &Caller) -> Result<(), String> {
@@ -51,8 +81,11 @@ fn a_campaign_opens_with_a_complete_list_and_withdraws_what_nobody_confirmed() {
     assert!(world.roles_of("ben").is_empty());
     world.pass(Duration::from_secs(3600));
     world.upkeep();
+    assert_eq!(world.state(), ("held", 211));
+    world.run(|tx| approve(tx, &vo(), 1, &ada)).unwrap();
+    world.upkeep();
     assert_eq!(cells(&world.report("access", &[("application", "wiki")]), &["user_name"]), ["mira"]);
-    assert!(world.memory.look(due).unwrap().is_empty());
+    assert_eq!(world.memory.look(due).unwrap(), DueReviews::default());
 }
 
 #[test]
@@ -67,4 +100,68 @@ fn managers_review_their_own_group() {
     world.decided(|tx| group::add_manager(tx, &vo(), group, BEN, &root()));
     world.answer((MIRA, ""), false, &ben).unwrap();
     assert!(world.report("access", &[("group", "cms")]).rows.is_empty());
+}
+
+#[test]
+fn a_campaign_that_would_withdraw_more_than_ten_is_held_until_it_is_extended() {
+    let (world, members) = World::with_members(11);
+    refused(world.run(|tx| approve(tx, &vo(), 1, &root())), "review-not-held");
+    world.end_of_the_hour();
+    assert_eq!((world.state(), world.members()), (("held", 11), 11));
+    assert_eq!(world.memory.look(due).unwrap(), DueReviews { due: Vec::new(), held: 1 });
+
+    let extend_to = |ends_ms| world.run(|tx| extend(tx, &vo(), 1, ends_ms, &root()));
+    refused(extend_to(hour(1)), "later than the present one");
+    refused(extend_to(u64::MAX), "within the next 366 days");
+    extend_to(hour(2)).unwrap();
+    world.answer((members[0], ""), true, &root()).unwrap();
+    world.end_of_the_hour();
+    assert_eq!((world.state(), world.members()), (("closed", 0), 1));
+    refused(extend_to(hour(3)), "review-closed");
+    let items = world.memory.look(|view| view.scan::<ReviewItems>(&vo(), None, 99)).unwrap();
+    assert!(items.len() == 11 && items.iter().all(|item| item.row.kept_until_ms == hour(2 + 400 * 24)));
+}
+
+#[test]
+fn only_administrators_cancel_a_campaign_and_it_then_withdraws_nothing() {
+    let (world, members) = World::with_members(2);
+    world.decided(|tx| group::add_manager(tx, &vo(), gid(1), BEN, &root()));
+    let ben = world.caller("ben");
+    refused(world.run(|tx| cancel(tx, &vo(), 1, &ben)), DENIED);
+    refused(world.run(|tx| approve(tx, &vo(), 1, &ben)), DENIED);
+    refused(world.run(|tx| extend(tx, &vo(), 1, hour(2), &ben)), DENIED);
+    refused(world.run(|tx| cancel(tx, &vo(), 2, &root())), "no-such-review");
+    world.run(|tx| cancel(tx, &vo(), 1, &root())).unwrap();
+    refused(world.answer((members[0], ""), false, &root()), "review-not-open");
+    world.end_of_the_hour();
+    assert_eq!((world.state(), world.members()), (("cancelled", 0), 2));
+}
+
+#[test]
+fn a_campaign_from_before_a_restore_withdraws_nothing_until_it_is_approved() {
+    let (last, members) = World::with_members(2);
+    let past = last.restore_point();
+    for member in members {
+        last.answer((member, ""), true, &root()).unwrap();
+    }
+    let new = past.restore(&last);
+    new.end_of_the_hour();
+    assert_eq!((new.state(), new.members()), (("held", 2), 2));
+    new.run(|tx| approve(tx, &vo(), 1, &root())).unwrap();
+    new.upkeep();
+    assert_eq!((new.state(), new.members()), (("closed", 0), 0));
+}
+
+#[test]
+fn no_new_field_is_written_before_the_upgrade_is_finalised() {
+    let (world, _) = World::with_members(11);
+    let (before, kv) =
+        (Position { level: Level::PEOPLE, applied: world.revision(), ..Position::default() }, world.memory.kv());
+    kv.write(Batch { writes: vec![before.write()] }).unwrap();
+    let state = kv.snapshot();
+    let mut tx = Tx::new(View::open(&state, &PlainSealer, Timestamp(hour(1))).unwrap());
+    let cancelled = cancel(&mut tx, &vo(), 1, &root());
+    assert!(matches!(cancelled, Err(woad_identity::step::NoStep::Refused(why)) if why.code == "upgrade-not-finalised"));
+    assert!(step(&mut tx, &(vo(), 1), None, &root()).unwrap().into_inner().is_some(), "it goes on to withdraw");
+    assert!(!tx.has_written());
 }

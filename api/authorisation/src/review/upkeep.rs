@@ -1,7 +1,8 @@
 //! The steps of the job: making a campaign's list, and what follows from its end.
 
 use raft_store_core::{Abort, Evaluated, Level, Read as _, Stored, Tx, TxDecision, View};
-use serde_json::Value;
+use serde_json::{Value, json};
+use woad_enrolment::lifecycle::Tally;
 use woad_identity::app_role::{Assignments, Catalogues, RoleName};
 use woad_identity::review::{Review, ReviewItem, ReviewItems, Reviews};
 use woad_identity::role::Holder;
@@ -9,27 +10,54 @@ use woad_identity::step::NoStep;
 use woad_identity::{Caller, RealmId, domain, realm};
 
 use super::answer::{WITHDRAWN, note, withdraw};
-use super::campaign::group_of;
+use super::campaign::{KEPT_MS, group_of};
 
 /// Records that one step looks at.
 const STEP: usize = 200;
 
 /// The last access that a step has looked at: who has it, and the role, which is empty for a membership.
-pub type Cursor = (Holder, String);
+type Cursor = (Holder, String);
 
-/// Campaigns whose list is not complete, or whose end has come.
-pub fn due(view: &View<'_>) -> Result<Vec<(RealmId, u64)>, Abort> {
-    let mut due = Vec::new();
+/// How far the job has come with a campaign. Kept in memory: a new leader starts the phase again.
+#[derive(Clone, Debug)]
+pub struct Progress {
+    /// The campaign's end at the last step. Progress from before an extension is discarded.
+    ends_ms: u64,
+    phase: Phase,
+}
+
+#[derive(Clone, Debug)]
+enum Phase {
+    /// Making the list.
+    Collect(Cursor),
+    /// Counting the unanswered items, after the end.
+    Count(Cursor, Tally),
+    /// Withdrawing them.
+    Withdraw(Option<Cursor>),
+}
+
+/// The campaigns of all realms that need the job or an administrator.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct DueReviews {
+    /// Those whose list is not complete, or whose end has come.
+    pub due: Vec<(RealmId, u64)>,
+    /// The number of those that are held.
+    pub held: usize,
+}
+
+/// Finds the [`DueReviews`].
+pub fn due(view: &View<'_>) -> Result<DueReviews, Abort> {
+    let mut found = DueReviews::default();
     for realm in realm::list(view)?.iter().filter(|_| view.level() >= Level::PEOPLE) {
-        let is_due = |row: &Review| row.closed_ms == 0 && (row.opened_ms == 0 || row.ends_ms <= view.now().0);
-        due.extend(
-            view.scan::<Reviews>(&realm.key, None, usize::MAX)?
-                .into_iter()
-                .filter(|one| is_due(&one.row))
-                .map(|one| one.key),
-        );
+        for Stored { key, row, .. } in view.scan::<Reviews>(&realm.key, None, usize::MAX)? {
+            if row.held != 0 {
+                found.held += 1;
+            } else if row.closed_ms == 0 && (row.opened_ms == 0 || row.ends_ms <= view.now().0) {
+                found.due.push(key);
+            }
+        }
     }
-    Ok(due)
+    Ok(found)
 }
 
 /// The next accesses that a campaign is about, and where to go on, unless that was all.
@@ -71,60 +99,101 @@ fn collect(tx: &mut Tx<'_>, review: Stored<Reviews>, after: Option<&Cursor>) -> 
     Ok(next)
 }
 
+fn items(tx: &Tx<'_>, review: &Stored<Reviews>, after: Option<&Cursor>) -> Result<Vec<Stored<ReviewItems>>, Abort> {
+    let after = after.map(|(holder, role)| (review.key.0.clone(), review.key.1, *holder, role.clone()));
+    Evaluated::of(tx).before().scan::<ReviewItems>(&review.key, after.as_ref(), STEP)
+}
+
+fn cursor(item: &Stored<ReviewItems>) -> Cursor {
+    (item.key.2, item.key.3.clone())
+}
+
+/// Counts the next items of a campaign that has ended, and after the last one decides whether it is held. The items of an extended
+/// campaign get the retention time of its new end.
+fn count(
+    tx: &mut Tx<'_>,
+    review: Stored<Reviews>,
+    (after, mut tally): (Option<&Cursor>, Tally),
+    caller: &Caller,
+) -> Result<Option<Phase>, Abort> {
+    let (page, kept_until_ms) = (items(tx, &review, after)?, review.row.ends_ms + KEPT_MS);
+    tally.add(Tally { all: page.len(), hit: page.iter().filter(|item| item.row.answer.is_empty()).count() });
+    // None of the writes here can fail with `Taken`: the tables have no unique index.
+    for item in page.iter().filter(|item| item.row.kept_until_ms < kept_until_ms) {
+        if let Some(Stored { key, row, .. }) = tx.get::<ReviewItems>(&item.key)? {
+            let _ = tx.put::<ReviewItems>(key, ReviewItem { kept_until_ms, ..row })?;
+        }
+    }
+    if let Some(last) = page.last().filter(|_| page.len() == STEP) {
+        return Ok(Some(Phase::Count(cursor(last), tally)));
+    }
+    let Stored { key, row, .. } = review;
+    let needs_approval = tally.is_too_many() || (row.restored && tally.hit != 0);
+    // Below this level a node of the earlier release may lead next, and would ignore the hold.
+    if !(needs_approval && withdraws(&row) && !row.approved && tx.level() >= Level::RELEASE_0_4) {
+        return Ok(Some(Phase::Withdraw(None)));
+    }
+    let changes = json!({ "unanswered": tally.hit, "items": tally.all, "restored": row.restored });
+    domain::record(tx, &domain::proven(&key.0, caller), "review.hold", &key.1.to_string(), changes)?;
+    let _ = tx.put::<Reviews>(key, Review { held: tally.hit as u64, kept_until_ms, ..row })?;
+    Ok(None)
+}
+
+/// Whether the end of a campaign withdraws what is unanswered. If its list was never complete, nobody could answer.
+const fn withdraws(review: &Review) -> bool {
+    review.withdraws_unanswered && review.opened_ms != 0
+}
+
 fn close(
     tx: &mut Tx<'_>,
     review: Stored<Reviews>,
     after: Option<&Cursor>,
     caller: &Caller,
-) -> Result<Option<Cursor>, NoStep> {
-    let (realm, number) = review.key.clone();
-    // Where the list was never complete, nobody could answer.
-    if review.row.withdraws_unanswered && review.row.opened_ms != 0 {
-        let after = after.map(|(holder, role)| (realm.clone(), number, *holder, role.clone()));
-        let page = Evaluated::of(tx).before().scan::<ReviewItems>(&review.key, after.as_ref(), STEP)?;
-        let cursor = |item: &Stored<ReviewItems>| Some((item.key.2, item.key.3.clone()));
+) -> Result<Option<Phase>, Abort> {
+    if withdraws(&review.row) {
+        let page = items(tx, &review, after)?;
         // One a step: leaving a group may be leaving hundreds below it.
         if let Some(item) = page.iter().find(|item| item.row.answer.is_empty()) {
-            match withdraw(tx, &review.row, item, caller) {
-                Ok(()) => note(tx, item.clone(), WITHDRAWN, caller)?,
-                // An identity manager's membership stays, and stays unanswered.
-                Err(NoStep::Refused(_)) => {}
-                Err(abort) => return Err(abort),
-            }
-            return Ok(cursor(item));
+            let done = withdraw(tx, &review.row, item, caller).and_then(|()| note(tx, item.clone(), WITHDRAWN, caller));
+            return match done {
+                // A refusal: an identity manager's membership stays, and stays unanswered.
+                Ok(()) | Err(NoStep::Refused(_)) => Ok(Some(Phase::Withdraw(Some(cursor(item))))),
+                Err(NoStep::Abort(abort)) => Err(abort),
+            };
         }
         if let Some(last) = page.last() {
-            return Ok(cursor(last));
+            return Ok(Some(Phase::Withdraw(Some(cursor(last)))));
         }
     }
-    let closed_ms = tx.now().0;
+    let ((realm, number), closed_ms) = (review.key.clone(), tx.now().0);
+    let kept_until_ms = review.row.ends_ms + KEPT_MS;
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<Reviews>(review.key, Review { closed_ms, ..review.row })?;
+    let _ = tx.put::<Reviews>(review.key, Review { closed_ms, kept_until_ms, ..review.row })?;
     domain::record(tx, &domain::proven(&realm, caller), "review.close", &number.to_string(), Value::Null)?;
     Ok(None)
 }
 
-/// Takes the next step for a campaign that is [`due`]. Answers with where to go on; `None`: that was all. The cursor says whether the
-/// campaign had ended, so that no cursor of the list is taken for one of the end.
+/// Takes the next step for a campaign that is [`due`]. Returns where to continue; `None`: that was all.
 pub fn step(
     tx: &mut Tx<'_>,
     key: &(RealmId, u64),
-    before: Option<&(bool, Cursor)>,
+    before: Option<&Progress>,
     caller: &Caller,
-) -> Result<TxDecision<Option<(bool, Cursor)>>, Abort> {
-    let Some(review) = tx.get::<Reviews>(key)?.filter(|review| review.row.closed_ms == 0) else {
+) -> Result<TxDecision<Option<Progress>>, Abort> {
+    let Some(review) = tx.get::<Reviews>(key)?.filter(|review| review.row.closed_ms == 0 && review.row.held == 0)
+    else {
         return Ok(TxDecision::NoWrite(None));
     };
-    let closing = review.row.ends_ms <= tx.now().0;
-    let after = before.filter(|(was_closing, _)| *was_closing == closing).map(|(_, cursor)| cursor);
-    let next = match review.row.opened_ms {
-        _ if closing => close(tx, review, after, caller).map_err(|why| match why {
-            NoStep::Abort(abort) => abort,
-            NoStep::Refused(_) => Abort::corrupt("item of a campaign"),
-        })?,
-        0 => collect(tx, review, after)?,
-        _ => None,
+    let ends_ms = review.row.ends_ms;
+    let phase = before.filter(|before| before.ends_ms == ends_ms).map(|before| &before.phase);
+    let next = match (ends_ms <= tx.now().0, phase) {
+        (true, Some(Phase::Withdraw(after))) => close(tx, review, after.as_ref(), caller)?,
+        (true, Some(Phase::Count(after, tally))) => count(tx, review, (Some(after), *tally), caller)?,
+        (true, _) => count(tx, review, (None, Tally::default()), caller)?,
+        (false, _) if review.row.opened_ms != 0 => None,
+        (false, Some(Phase::Collect(after))) => collect(tx, review, Some(after))?.map(Phase::Collect),
+        (false, _) => collect(tx, review, None)?.map(Phase::Collect),
     };
-    let next = next.map(|cursor| (closing, cursor));
+    let next = next.map(|phase| Progress { ends_ms, phase });
     Ok(if tx.has_written() { TxDecision::Commit(next) } else { TxDecision::NoWrite(next) })
 }

@@ -43,6 +43,7 @@ pub(super) const SENTENCES: &[(&str, &str, &[Part])] = &[
     ("link.redeem", "history-link-redeem", &[Person("")]),
     ("held_end_date.hold", "history-held-end-date-hold", &[Person("")]),
     ("held_end_date.drop", "history-held-end-date-drop", &[Person("")]),
+    ("held_end_date.drop_role", "history-held-end-date-drop-role", &[Text("role")]),
     ("ending.stage account", "history-ending-stage-account", &[Person("")]),
     ("ending.stage client", "history-ending-stage-client", &[Client("")]),
     ("ending.approve", "history-ending-approve", &[]),
@@ -137,6 +138,7 @@ pub(super) const SENTENCES: &[(&str, &str, &[Part])] = &[
     ("user.set_manager", "history-user-set-manager", &[Person(""), Text("to_manager")]),
     // The organisation.
     ("realm.create", "history-realm-create", &[]),
+    ("realm.restore", "history-realm-restore", &[]),
     ("realm.update", "history-realm-update", &[]),
     ("letter.set", "history-letter-set", &[Text("")]),
     ("letter.reset", "history-letter-reset", &[Text("")]),
@@ -177,6 +179,10 @@ pub(super) const SENTENCES: &[(&str, &str, &[Part])] = &[
     ("review.create", "history-review-create", &[Text("")]),
     ("review.answer", "history-review-answer", &[Text("")]),
     ("review.close", "history-review-close", &[Text("")]),
+    ("review.extend", "history-review-extend", &[Text("")]),
+    ("review.cancel", "history-review-cancel", &[Text("")]),
+    ("review.hold", "history-review-hold", &[Text("")]),
+    ("review.approve", "history-review-approve", &[Text("")]),
     ("organisation.set", "history-organisation-set", &[Group("")]),
     ("organisation.delete", "history-organisation-delete", &[Group("")]),
 ];

@@ -11,6 +11,7 @@ use woad_identity::access::{Right, Seen};
 use woad_identity::last_use::{self, Moment};
 use woad_identity::listing::OfRealm;
 use woad_identity::realm::Admission;
+use woad_identity::step::NoStep;
 use woad_identity::{UserId, outbox, rules};
 
 use crate::identity_managers;
@@ -77,6 +78,16 @@ pub(super) fn affairs(view: &View<'_>, visitor: &Visitor) -> Result<Vec<Need>, A
     if last_use::at(view, &realm.key, Moment::Asked)?.is_some() {
         let detail = lang.text("overview-ends-detail");
         needs.push(Need::new(lang.text("overview-ends"), detail, "/overview/ends", lang.text("overview-look-through")));
+    }
+    let reviews = match woad_authorisation::review::list(view, &realm.key, &visitor.caller) {
+        Ok(reviews) => reviews,
+        Err(NoStep::Refused(_)) => Vec::new(),
+        Err(NoStep::Abort(abort)) => return Err(abort),
+    };
+    for review in reviews.iter().filter(|review| review.held != 0) {
+        let words = lang.with("reviews-needs-you", "name", review.name.as_str());
+        let detail = lang.with("reviews-held-count", "count", review.held);
+        needs.push(Need::new(words, detail, &format!("/reviews?name={}", review.id), lang.text("overview-decide")));
     }
     if outbox::is_mail_stuck(view)? {
         let button = support::asked(&realm.row).map(|href| (href, lang.text("overview-ask")));

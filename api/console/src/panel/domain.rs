@@ -43,6 +43,8 @@ pub(crate) fn words(lang: Lang, refused: &DomainError) -> String {
         "invalid-role" => "app-roles-name-hint",
         "needs-second-person" => "refused-two-people",
         "own-access" => "refused-own-access",
+        "review-closed" => "refused-review-closed",
+        "review-not-held" => "refused-review-not-held",
         "changed" => "refused-changed",
         "upgrade-not-finalised" => "refused-too-early",
         _ => return lang.with("refused-because", "why", refused.to_string()),

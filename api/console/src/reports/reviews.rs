@@ -30,6 +30,8 @@ fn state(lang: Lang, one: &ReviewView) -> String {
     match one.state {
         "collecting" => lang.text("reviews-collecting"),
         "open" => lang.with("reviews-open", "time", moment::minute(lang, one.ends_ms).words),
+        "held" => lang.text("reviews-held"),
+        "cancelled" => lang.text("reviews-cancelled"),
         _ => lang.text("reviews-closed"),
     }
 }
@@ -60,6 +62,25 @@ fn of_all(visitor: &Visitor, all: &[ReviewView], manages: bool) -> Panel {
         ]);
     }
     Panel { title: lang.text("reviews-title"), notes: vec![lang.text("reviews-intro")], parts, ..Panel::default() }
+}
+
+/// Why a campaign is held or will be, and the forms by which an administrator approves, extends or cancels it.
+fn controls(visitor: &Visitor, one: &ReviewView) -> Vec<Part> {
+    let (lang, id, mut parts) = (visitor.lang(), one.id.to_string(), Vec::new());
+    if one.held != 0 {
+        parts.push(Part::Warning(lang.with("reviews-held-count", "count", one.held)));
+    }
+    if one.restored && matches!(one.state, "open" | "held") {
+        parts.push(Part::Warning(lang.text("reviews-restored")));
+    }
+    if one.can_control {
+        let ends = vec![required(lang, "ends", ["panel-last-day", "panel-day-hint"], "")];
+        parts.push(Part::Form(Form::post(visitor, "extend", ends, "reviews-extend").hiding("name", &id)));
+        let approve = (one.held != 0).then(|| Button::new(lang.text("reviews-approve"), "approve", &id));
+        let cancel = Button::new(lang.text("reviews-cancel"), "cancel", &id);
+        parts.push(Part::Buttons(approve.into_iter().chain([cancel]).collect()));
+    }
+    parts
 }
 
 async fn draw(visitor: &Visitor, id: &str, faults: Faults) -> Result<Response, PageError> {
@@ -97,6 +118,7 @@ async fn draw(visitor: &Visitor, id: &str, faults: Faults) -> Result<Response, P
         let same: &[&str] = if one.group.is_some() { &["role", "holder", "answered"] } else { &["answered"] };
         let mut parts = panel::shown(lang, &items, same, one.answers.then_some(&buttons));
         parts.push(file::links(lang, AT, &[("name", id)]));
+        parts.splice(0..0, controls(visitor, one));
         let notes = [state(lang, one)]
             .into_iter()
             .chain(one.withdraw_unanswered.then(|| lang.text("reviews-withdraws")))
@@ -138,6 +160,43 @@ async fn begin(visitor: &Visitor) -> Result<Response, PageError> {
     }
 }
 
+async fn extend(visitor: &Visitor, number: u64) -> Result<Response, PageError> {
+    let (id, lang) = (number.to_string(), visitor.lang());
+    let ends_ms = match panel::day(visitor, "ends") {
+        Ok(ends_ms) => ends_ms,
+        Err(faults) => return draw(visitor, &id, faults).await,
+    };
+    match panel::change(visitor, |tx| review::extend(tx, visitor.realm(), number, ends_ms, &visitor.caller)).await? {
+        Err(refused) if refused.code == "invalid-request" => {
+            draw(visitor, &id, Faults::one("ends", lang.text("reviews-extend-fault"))).await
+        }
+        done => visitor.tell(&href(&id), panel::outcome(lang, done)).await,
+    }
+}
+
+/// Cancels or approves a campaign after a confirmation: neither can be undone.
+async fn conclude(visitor: &Visitor, number: u64, approves: bool) -> Result<Response, PageError> {
+    let (id, lang) = (number.to_string(), visitor.lang());
+    if !visitor.is_sure(&id) {
+        let [title, words] = if approves {
+            ["reviews-approve", "reviews-approve-words"]
+        } else {
+            ["reviews-cancel", "reviews-cancel-words"]
+        };
+        return panel::confirm(
+            visitor,
+            (AT, href(&id)),
+            [title, title].map(|key| lang.text(key)),
+            &[lang.text(words)],
+            &id,
+        )
+        .await;
+    }
+    let act = if approves { review::approve } else { review::cancel };
+    let done = panel::change(visitor, |tx| act(tx, visitor.realm(), number, &visitor.caller)).await?;
+    visitor.tell(&href(&id), panel::outcome(lang, done)).await
+}
+
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::sending(services, call).await?;
     let (id, act) = (sent(&visitor, "name"), panel::act(&visitor));
@@ -146,6 +205,8 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         .or_else(|_| GroupId::parse(sent(&visitor, "group")).map(Holder::Group));
     match (act, id.parse(), holder) {
         ("new", ..) => begin(&visitor).await,
+        ("extend", Ok(number), _) => extend(&visitor, number).await,
+        ("cancel" | "approve", Ok(number), _) => conclude(&visitor, number, act == "approve").await,
         ("keep" | "withdraw", Ok(number), Ok(holder)) => {
             let item = (number, holder, sent(&visitor, "role"));
             let done =

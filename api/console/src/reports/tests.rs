@@ -1,5 +1,14 @@
 //! The pages for roles, policies, receivers, organisations, reviews and reports.
 
+use std::time::Duration;
+
+use woad_authorisation::review::{self, NewReview};
+use woad_authorisation::role::{self, RoleFields};
+use woad_identity::group::Span;
+use woad_identity::role::Holder;
+use woad_identity::{Caller, UserId};
+use woad_test_realm::{NOW_MS, vo};
+
 use crate::testing::{Browser, Page as _, World};
 
 const SCHEMA: &str = "entity Page; action edit appliesTo { principal: User, resource: Page };";
@@ -75,4 +84,53 @@ async fn members_see_none_of_these_pages() {
         assert_eq!(woad_test_realm::controls::unclear(&page.text), Vec::<String>::new(), "{path}");
         assert_eq!(mira.get(path).await.status, 403, "{path}");
     }
+}
+
+/// Two reviews of a role with twelve holders, which have ended without an answer.
+fn hold_two_reviews(world: &World) {
+    let (by, staff) = (Caller::system(), role::named("staff").unwrap());
+    world.commit(|tx| role::define(tx, &vo(), &staff, &RoleFields::default(), &by).unwrap());
+    for number in 0..12 {
+        let id = UserId([0x60 + number; 16]);
+        world.person(id, &format!("p{number}"), "", None);
+        world.commit(|tx| {
+            role::grant(tx, &vo(), (&staff, Holder::Person(id)), Span::default(), &by).unwrap();
+        });
+    }
+    let new =
+        NewReview { name: "Spring".into(), ends_ms: NOW_MS + 1000, withdraw_unanswered: true, ..NewReview::default() };
+    for number in [1, 2] {
+        world.commit(|tx| assert_eq!(review::create(tx, &vo(), &new, &by).unwrap(), number));
+    }
+    // The first step makes the list, and the second one counts the answers.
+    for _ in 0..2 {
+        for number in [1, 2] {
+            world.memory.run(|tx| review::step(tx, &(vo(), number), None, &by)).unwrap();
+        }
+        world.pass(Duration::from_secs(1));
+    }
+}
+
+#[tokio::test]
+async fn a_held_review_is_on_the_dashboard_and_is_approved_extended_or_cancelled() {
+    let world = World::new();
+    hold_two_reviews(&world);
+    let ada = world.browser("ada");
+    assert!(ada.get("/overview").await.says("/reviews?name=1"));
+    let page = ada.get("/reviews?name=1").await;
+    assert!(page.says("Unanswered entries: 12"), "{}", page.text);
+    assert_eq!(woad_test_realm::controls::unclear(&page.text), Vec::<String>::new());
+    let send = async |fields: &[(&str, &str)]| ada.answer("/reviews", &page, fields).await;
+
+    assert!(send(&[("act", "extend"), ("name", "1"), ("ends", "2020-01-01")]).await.says("after the current end"));
+    let extended = send(&[("act", "extend"), ("name", "1"), ("ends", "2027-03-01")]).await;
+    assert!(ada.get(extended.location()).await.says("Open until"));
+    for (act, number, question, state) in
+        [("cancel", "1", "revokes nothing more", "Cancelled"), ("approve", "2", "is revoked", "Ended")]
+    {
+        assert!(send(&[("act", act), ("name", number)]).await.says(question));
+        let done = send(&[("act", act), ("name", number), ("sure", number)]).await;
+        assert!(ada.get(done.location()).await.says(state));
+    }
+    assert!(!ada.get("/overview").await.says("/reviews?name="));
 }

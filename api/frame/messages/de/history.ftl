@@ -34,6 +34,7 @@ history-user-end-access = { $person } wurde überall abgemeldet
 history-link-create = Für { $person } wurde ein Link zum Wählen eines Passworts erstellt
 history-link-redeem = { $person } hat mit einem Link ein Passwort gewählt
 history-held-end-date-hold = Ein Enddatum von { $person } wartet auf eine Entscheidung
+history-held-end-date-drop-role = Ein zurückgehaltenes Enddatum der Rolle { $text } wurde verworfen
 history-held-end-date-drop = Ein Enddatum von { $person }, das gewartet hatte, zählt nicht mehr
 history-ending-stage-account = Das Konto von { $person } läuft aus
 history-ending-stage-client = { $client } läuft aus
@@ -123,6 +124,7 @@ history-rules-ask-again = { $person } muss die Nutzungsregeln neu unterschreiben
 
 # The organisation.
 history-realm-create = Die Organisation wurde eingerichtet
+history-realm-restore = Die Organisation wurde aus einem Backup wiederhergestellt
 history-realm-update = Die Einstellungen wurden geändert
 history-letter-set = Der Text einer E-Mail wurde geändert: { $text }
 history-letter-reset = Eine E-Mail hat wieder ihren üblichen Text: { $text }
@@ -220,6 +222,10 @@ history-receiver-switch-off = Der Empfänger { $text } wurde abgeschaltet
 history-receiver-switch-on = Der Empfänger { $text } wurde eingeschaltet
 history-review-create = Die Überprüfung { $text } hat begonnen
 history-review-answer = In der Überprüfung { $text } wurde ein Zugriff geprüft
+history-review-extend = Die Überprüfung { $text } wurde verlängert
+history-review-cancel = Die Überprüfung { $text } wurde abgebrochen
+history-review-hold = Die Überprüfung { $text } wartet auf Zustimmung
+history-review-approve = Dem Entzug der Zugriffe in der Überprüfung { $text } wurde zugestimmt
 history-review-close = Die Überprüfung { $text } ist beendet
 history-organisation-set = Die Organisation von { $group } wurde angelegt oder geändert
 history-organisation-delete = { $group } ist keine Organisation mehr

@@ -34,6 +34,7 @@ history-user-end-access = { $person } was signed out everywhere
 history-link-create = A link to choose a password was made for { $person }
 history-link-redeem = { $person } used a link to choose a password
 history-held-end-date-hold = An end date of { $person } waits for a decision
+history-held-end-date-drop-role = A held end date of the role { $text } was dropped
 history-held-end-date-drop = An end date of { $person } that had waited no longer counts
 history-ending-stage-account = The account of { $person } is coming to its end
 history-ending-stage-client = { $client } is coming to its end
@@ -123,6 +124,7 @@ history-rules-ask-again = { $person } has to sign the rules of use again
 
 # The organisation.
 history-realm-create = The organisation was set up
+history-realm-restore = The organisation was restored from a backup
 history-realm-update = The settings were changed
 history-letter-set = The text of a mail was changed: { $text }
 history-letter-reset = A mail has its usual text again: { $text }
@@ -220,6 +222,10 @@ history-receiver-switch-off = The receiver { $text } was switched off
 history-receiver-switch-on = The receiver { $text } was switched on
 history-review-create = Review { $text } began
 history-review-answer = An access was reviewed in review { $text }
+history-review-extend = Review { $text } was extended
+history-review-cancel = Review { $text } was cancelled
+history-review-hold = Review { $text } is waiting for approval
+history-review-approve = The revocations of review { $text } were approved
 history-review-close = Review { $text } ended
 history-organisation-set = The organisation of { $group } was made or changed
 history-organisation-delete = { $group } is no organisation any more

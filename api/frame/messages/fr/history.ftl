@@ -34,6 +34,7 @@ history-user-end-access = { $person } : toutes les sessions ont été fermées
 history-link-create = Un lien pour choisir un mot de passe a été créé pour { $person }
 history-link-redeem = { $person } a utilisé un lien pour choisir un mot de passe
 history-held-end-date-hold = { $person } : une date de fin attend une décision
+history-held-end-date-drop-role = Une date de fin en attente du rôle { $text } a été abandonnée
 history-held-end-date-drop = { $person } : une date de fin en attente ne compte plus
 history-ending-stage-account = { $person } : le compte arrive à sa fin
 history-ending-stage-client = { $client } arrive à sa fin
@@ -123,6 +124,7 @@ history-rules-ask-again = { $person } doit signer de nouveau la charte d’utili
 
 # The organisation.
 history-realm-create = L’organisation a été créée
+history-realm-restore = L’organisation a été restaurée à partir d’une sauvegarde
 history-realm-update = Les réglages ont été modifiés
 history-letter-set = Le texte d’un message a été modifié : { $text }
 history-letter-reset = Un message a retrouvé son texte habituel : { $text }
@@ -220,6 +222,10 @@ history-receiver-switch-off = Le destinataire { $text } a été désactivé
 history-receiver-switch-on = Le destinataire { $text } a été activé
 history-review-create = La revue { $text } a commencé
 history-review-answer = Un accès a été examiné dans la revue { $text }
+history-review-extend = La revue { $text } a été prolongée
+history-review-cancel = La revue { $text } a été annulée
+history-review-hold = La revue { $text } attend une approbation
+history-review-approve = Les retraits de la revue { $text } ont été approuvés
 history-review-close = La revue { $text } est terminée
 history-organisation-set = L’organisation de { $group } a été créée ou modifiée
 history-organisation-delete = { $group } n’est plus une organisation

@@ -34,6 +34,7 @@ history-user-end-access = Tutte le sessioni di { $person } sono state chiuse
 history-link-create = È stato creato un link per scegliere una password per { $person }
 history-link-redeem = { $person } ha usato un link per scegliere una password
 history-held-end-date-hold = Una scadenza di { $person } attende una decisione
+history-held-end-date-drop-role = Una scadenza in attesa del ruolo { $text } è stata scartata
 history-held-end-date-drop = Una scadenza di { $person } che era in attesa non vale più
 history-ending-stage-account = L’account di { $person } sta per scadere
 history-ending-stage-client = { $client } sta per scadere
@@ -123,6 +124,7 @@ history-rules-ask-again = { $person } deve firmare di nuovo le regole d’uso
 
 # The organisation.
 history-realm-create = L’organizzazione è stata creata
+history-realm-restore = L’organizzazione è stata ripristinata da un backup
 history-realm-update = Le impostazioni sono state modificate
 history-letter-set = Il testo di un’e-mail è stato modificato: { $text }
 history-letter-reset = Un’e-mail ha di nuovo il testo abituale: { $text }
@@ -220,6 +222,10 @@ history-receiver-switch-off = Il destinatario { $text } è stato disattivato
 history-receiver-switch-on = Il destinatario { $text } è stato attivato
 history-review-create = La revisione { $text } è iniziata
 history-review-answer = Un accesso è stato esaminato nella revisione { $text }
+history-review-extend = La revisione { $text } è stata prorogata
+history-review-cancel = La revisione { $text } è stata annullata
+history-review-hold = La revisione { $text } è in attesa di approvazione
+history-review-approve = Le revoche della revisione { $text } sono state approvate
 history-review-close = La revisione { $text } è terminata
 history-organisation-set = L’organizzazione di { $group } è stata creata o modificata
 history-organisation-delete = { $group } non è più un’organizzazione

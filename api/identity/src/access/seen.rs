@@ -14,7 +14,7 @@ use crate::group::{self, GroupManagers, GroupOf, Groups, GroupsOfUser, MembersOf
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
 use crate::policy::{self, PolicyId, ScopePolicies};
 use crate::refresh::{self, LiveRefresh, RefreshFamilies};
-use crate::restore::{self, HeldEndDates};
+use crate::restore::{self, AnyRole, HeldEndDates, HeldRoleEnds};
 use crate::role::{self, GivenRoles, Held, Holder, Role};
 use crate::session::{self, Sessions};
 use crate::token::GrantId;
@@ -330,6 +330,17 @@ impl Seen<'_, View<'_>> {
     ) -> Result<Vec<Stored<HeldEndDates>>, Abort> {
         let after = after.map(|(user, group)| (self.realm.clone(), user, group));
         restore::held_end_dates(self.read, (self.realm, of), after.as_ref(), limit)
+    }
+
+    /// The same for the end dates of roles.
+    pub fn held_role_ends(
+        self,
+        of: Option<UserId>,
+        after: Option<(Holder, AnyRole)>,
+        limit: usize,
+    ) -> Result<Vec<Stored<HeldRoleEnds>>, Abort> {
+        let after = after.map(|(holder, role)| (self.realm.clone(), holder, role));
+        restore::held_role_ends(self.read, (self.realm, of), after.as_ref(), limit)
     }
 
     /// At most `limit` roles that were given for a time, to a group, or that came with 0.3, after `after`.

@@ -131,6 +131,15 @@ pub struct SentPerson {
     /// Why it did not take them; empty: it did.
     #[prost(string, tag = "4")]
     pub refusal: String,
+    /// Whether a restore went back to before the user was created. Their account is deactivated, not deleted. Since level 4.
+    #[prost(bool, tag = "5")]
+    pub lost_in_restore: bool,
+}
+
+/// The name under which the people of a SCIM service are noted. A later receiver of the same id may be another service.
+#[must_use]
+pub fn ledger(receiver: &Stored<Receivers>) -> String {
+    format!("{} {}", receiver.key.1, receiver.row.created_ms)
 }
 
 /// People by realm, receiver and id.

@@ -8,6 +8,7 @@ use crate::tables;
 
 /// A campaign about the roles of an application, or the members of a group. Times are cluster time in ms.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
+#[expect(clippy::struct_excessive_bools, reason = "a stored record: new flags are new tags")]
 pub struct Review {
     /// For people.
     #[prost(string, tag = "1")]
@@ -36,6 +37,18 @@ pub struct Review {
     /// When the record goes.
     #[prost(uint64, tag = "9")]
     pub kept_until_ms: u64,
+    /// Whether it was cancelled, at `closed_ms`. This field and the following ones are written from cluster level 4 on.
+    #[prost(bool, tag = "10")]
+    pub cancelled: bool,
+    /// Whether it was under way at the point of a restore, which may have lost answers.
+    #[prost(bool, tag = "11")]
+    pub restored: bool,
+    /// How many unanswered items are not revoked until an administrator approves; zero: the campaign is not held.
+    #[prost(uint64, tag = "12")]
+    pub held: u64,
+    /// Whether an administrator has approved revoking the unanswered items.
+    #[prost(bool, tag = "13")]
+    pub approved: bool,
 }
 
 /// Campaigns by realm and number.

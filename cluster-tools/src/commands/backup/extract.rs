@@ -78,7 +78,8 @@ pub(super) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Fa
         let at = copy.report.get("time_ms").and_then(Value::as_u64).unwrap_or_default();
         match extracted.map_err(broken) {
             Ok((exported, left_out)) => {
-                Ok((exported, left_out, at, is_deleted(&copy.operator, &realm, &args, &ids).await))
+                let omitted = omitted(&copy.report, &realm, args.wanted());
+                Ok((exported, left_out, omitted, at, is_deleted(&copy.operator, &realm, &args, &ids).await))
             }
             Err(failure) if failure.is_kind("no-such-group") || failure.is_kind("no-such-user") => {
                 Err(Failure::Backup(missing(&copy.operator, &realm, args.wanted(), at).await))
@@ -88,7 +89,7 @@ pub(super) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Fa
     });
     let extracted = extracted.await;
     let flushed = file.as_ref().map_or(Ok(()), std::fs::File::sync_all);
-    let (exported, left_out, at, was_deleted) = extracted.inspect_err(|_| {
+    let (exported, left_out, omitted, at, was_deleted) = extracted.inspect_err(|_| {
         if !is_stdout {
             // We created it, and what is in it is not whole.
             let _ = std::fs::remove_file(&args.out);
@@ -103,6 +104,9 @@ pub(super) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Fa
         exported.managers,
         units::moment(at).unwrap_or_default()
     ));
+    if !omitted.is_empty() {
+        note(&format!("not in the file, though the realm has such records: {}", omitted.join(", ")));
+    }
     if left_out > 0 {
         note(&format!(
             "{left_out} members were deleted since and are left out; with --deleted-people they come back, suspended"
@@ -115,6 +119,13 @@ pub(super) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Fa
         note(&format!("to bring it back: woadctl import --file {}", args.out.display()));
     }
     Ok(())
+}
+
+/// The kinds of records that belong to users or groups and are not extracted, as the restore has reported them.
+fn omitted(report: &Value, realm: &str, wanted: Wanted<'_>) -> Vec<String> {
+    let of_realm = report.get("extract_omissions").and_then(|all| all.get(realm.to_ascii_lowercase()));
+    let kind = if matches!(wanted, Wanted::Group(_)) { "group" } else { "user" };
+    of_realm.iter().flat_map(|of_realm| list(of_realm, kind)).filter_map(Value::as_str).map(str::to_owned).collect()
 }
 
 /// Whether the person that is wanted was deleted since.

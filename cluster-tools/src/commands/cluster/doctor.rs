@@ -69,6 +69,7 @@ pub(in crate::commands) fn findings(status: &Value, wall_ms: u64) -> Vec<String>
         out.push(format!("the {} is being rotated; it waits for node {}", cell(rotation, "what"), waiting.join(", ")));
     }
     out.extend(held_end_dates(status));
+    out.extend(reverted_restrictions(status));
     out.extend(list(status, "without_certificates").iter().map(|one| {
         let [realm, port, remedy] = ["realm", "port", "remedy"].map(|name| cell(one, name));
         format!("nobody can sign in to realm {realm} by certificate, as it does not answer at port {port}: `{remedy}`")
@@ -108,14 +109,28 @@ pub(in crate::commands) fn findings(status: &Value, wall_ms: u64) -> Vec<String>
     out
 }
 
-/// A finding if end dates wait for an operator since a restore.
-fn held_end_dates(status: &Value) -> Option<String> {
+/// A count in the status, in words; `None` if it is zero.
+fn counted(status: &Value, name: &str) -> Option<String> {
     /// The node counts no further.
     const MOST: u64 = 1000;
-    let held = status.get("held_end_dates").and_then(Value::as_u64).filter(|held| *held > 0)?;
-    let more = if held >= MOST { " or more" } else { "" };
+    let count = status.get(name).and_then(Value::as_u64).filter(|count| *count > 0)?;
+    Some(format!("{count}{}", if count >= MOST { " or more" } else { "" }))
+}
+
+/// A finding if a restore has given access back, and no operator has acknowledged that.
+fn reverted_restrictions(status: &Value) -> Option<String> {
+    let count = counted(status, "reverted_restrictions")?;
     Some(format!(
-        "{held}{more} end dates of accounts and memberships don't count since the cluster was restored: look at them \
+        "{count} changes that may have narrowed access were reverted by a restore: list them with `woadctl cluster \
+         reverted`, make again those that should stay, then clear the list with --acknowledge"
+    ))
+}
+
+/// A finding if end dates wait for an operator since a restore.
+fn held_end_dates(status: &Value) -> Option<String> {
+    let held = counted(status, "held_end_dates")?;
+    Some(format!(
+        "{held} end dates of accounts, memberships and roles don't count since the cluster was restored: look at them \
          with `woadctl user held-end-dates`, then put them back with --apply or drop them with --drop"
     ))
 }
@@ -188,6 +203,13 @@ mod tests {
         assert!(of(2).unwrap().starts_with("2 end dates"));
         assert!(of(1000).unwrap().starts_with("1000 or more end dates"));
         assert_eq!(held_end_dates(&json!({})), None);
+    }
+
+    #[test]
+    fn restrictions_that_a_restore_has_reverted_are_a_finding() {
+        let of = |count: u64| findings(&json!({ "custody_confirmed": true, "reverted_restrictions": count }), 0);
+        assert!(of(0).is_empty());
+        assert!(of(2)[0].starts_with("2 changes") && of(2)[0].contains("woadctl cluster reverted"));
     }
 
     #[test]

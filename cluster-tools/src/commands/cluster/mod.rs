@@ -4,6 +4,7 @@ mod bundle;
 pub(super) mod doctor;
 pub(super) mod recover;
 mod replace;
+mod reverted;
 mod roles;
 pub(super) mod status;
 mod verify;
@@ -43,6 +44,8 @@ pub(crate) enum Command {
     Doctor,
     /// Say that the recovery bundle is in safe custody; `doctor` asks for it until then.
     ConfirmCustody,
+    /// List the changes that narrowed access and that a restore has reverted; `doctor` reports them until they are acknowledged.
+    Reverted(reverted::RevertedArgs),
     /// Remove a member. A removed node can't talk to the others any more, and unless it was destroyed, what it knows of
     /// keys is made worthless.
     Remove(RemoveArgs),
@@ -132,6 +135,7 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
             let call = Call::ask(&CONFIRM_CUSTODY, &[]);
             operator.tell(call, |_| "custody of the recovery bundle is confirmed\n".to_owned()).await
         }
+        Command::Reverted(args) => reverted::run(operator, &args).await,
         Command::Remove(args) => remove(operator, args).await,
         Command::Replace(args) => replace::run(operator, args).await,
         Command::Promote(args) => roles::promote(operator, &args).await,

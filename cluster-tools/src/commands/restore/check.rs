@@ -99,10 +99,13 @@ async fn healthy(copy: &RestoredCopy) -> Result<String, Failure> {
 }
 
 /// A status without what an operator has to see to in a cluster that goes on, and never in a copy: more voters, custody of its
-/// bundle, end dates that wait, backups.
+/// bundle, end dates that wait, reverted restrictions, backups.
 fn alone(mut status: Value) -> Value {
     if let Some(status) = status.as_object_mut() {
-        status.retain(|name, _| !["members", "held_end_dates"].contains(&name.as_str()) && !name.starts_with("backup"));
+        status.retain(|name, _| {
+            !["members", "held_end_dates", "reverted_restrictions"].contains(&name.as_str())
+                && !name.starts_with("backup")
+        });
         status.insert("custody_confirmed".to_owned(), json!(true));
     }
     if let Some(Value::Array(findings)) = status.pointer_mut("/health/findings") {
@@ -137,7 +140,8 @@ mod tests {
     fn a_copy_needs_neither_more_voters_nor_backups() {
         let finding = |code: &str| json!({ "code": code, "what": code, "remedy": "see to it" });
         let status = json!({
-            "custody_confirmed": false, "held_end_dates": 3, "members": [{ "id": 1, "voter": true }],
+            "custody_confirmed": false, "held_end_dates": 3, "reverted_restrictions": 2,
+            "members": [{ "id": 1, "voter": true }],
             "health": { "findings": [finding("backup-late"), finding("disk-low")] },
         });
         assert_eq!(doctor::findings(&alone(status), 0), ["disk-low: see to it"]);

@@ -18,7 +18,7 @@ pub(crate) struct HeldArgs {
     /// Only those of this person, by id or user name.
     #[arg(long, value_name = "USER")]
     user: Option<String>,
-    /// Put them back. What should have ended already ends at once. An account or membership that got another end since
+    /// Put them back. What should have ended already ends at once. An account, membership or role that got another end since
     /// keeps that.
     #[arg(long, conflicts_with = "drop")]
     apply: bool,
@@ -44,7 +44,12 @@ impl HeldArgs {
 fn table(held: &[Value]) -> String {
     let row = |one: &Value| {
         let user = if one.get("user_name").is_some() { "user_name" } else { "user" };
-        let what = if one.get("group").is_some() { format!("member of {}", group(one)) } else { "account".to_owned() };
+        let what = match (one.get("role"), one.get("group")) {
+            (Some(_), Some(_)) => format!("role {} of group {}", cell(one, "role"), group(one)),
+            (Some(_), None) => format!("role {}", cell(one, "role")),
+            (None, Some(_)) => format!("member of {}", group(one)),
+            (None, None) => "account".to_owned(),
+        };
         vec![cell(one, user), what, cell(one, "end_ms")]
     };
     columns(&["USER NAME", "WHAT ENDS", "END"], &held.iter().map(row).collect::<Vec<_>>())

@@ -214,7 +214,7 @@ pub fn withdraw(
 }
 
 /// Whether a person has the role where earlier releases keep it.
-pub(super) fn has_for_ever(read: &impl Read, realm: &RealmId, role: Role, person: UserId) -> Result<bool, Abort> {
+pub(crate) fn has_for_ever(read: &impl Read, realm: &RealmId, role: Role, person: UserId) -> Result<bool, Abort> {
     Ok(match role.kept() {
         Some(Kept::Record(_)) => {
             user::get(read, realm, person)?.is_some_and(|user| held::in_record(&user.row).any(|held| held == role))

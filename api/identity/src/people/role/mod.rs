@@ -15,7 +15,7 @@ mod record;
 mod tests;
 
 pub use change::{MAX_OF_GROUPS, MAX_OF_HOLDER, MAX_OVER_GROUP, RoleError, grant, withdraw};
-pub(crate) use change::{forget_group, purge};
+pub(crate) use change::{forget_group, has_for_ever, purge};
 pub(crate) use drop::drop_given;
 pub use for_ever::{give, take_back};
 pub use held::Held;

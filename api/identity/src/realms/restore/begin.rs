@@ -6,6 +6,7 @@ use serde_json::json;
 use super::past_life::{PastLife, PastLives, life_of};
 use crate::access::Caller;
 use crate::event;
+use crate::ids::RealmId;
 
 /// A restore, for the audit log.
 #[derive(Clone, Debug)]
@@ -58,6 +59,12 @@ pub fn begin_life(tx: &mut Tx<'_>, restored: &Restored) -> Result<(), Abort> {
         "left_out": restored.left_out,
     });
     event::record(tx, &Chain::Cluster, "cluster.restore", &restored.backup, changes, &restored.by)
+}
+
+/// Writes the restore into a realm's audit chain, from which its administrators and event subscriptions learn of it.
+pub(super) fn record_in_realm(tx: &mut Tx<'_>, realm: &RealmId, restored: &Restored) -> Result<(), Abort> {
+    let changes = json!({ "backup": restored.backup, "point_ms": restored.point_time.0 });
+    event::record(tx, &Chain::Realm(realm.to_string()), "realm.restore", realm.as_str(), changes, &restored.by)
 }
 
 fn put(tx: &mut Tx<'_>, life: u64, row: PastLife) -> Result<(), Abort> {

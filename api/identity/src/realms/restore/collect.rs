@@ -6,11 +6,12 @@ use std::sync::Arc;
 use raft_store_core::{Abort, Read, Revision, Timestamp, View};
 use serde_json::Value;
 
-use super::compare::{Loss, losses};
+use super::compare::{Loss, ended_invitations, is_invitation_ended, losses};
 use super::kind::{self, Kind};
-use super::repeat::left;
+use super::repeat::{is_role_deleted, left, lost_includes};
 use super::withdrawal::{Object, Withdrawal, Withdrawals};
 use crate::app_role::Assignments;
+use crate::client::registration::ClientOwners;
 use crate::event::{Actor, Said};
 use crate::group::GroupManagers;
 use crate::ids::{ClientId, RealmId, UserId};
@@ -128,7 +129,7 @@ impl<'a> Collector<'a> {
                 let end = body.changes.get("ends_ms").and_then(Value::as_u64).unwrap_or_default();
                 one.end_ms = if gives_back && end == 0 { u64::MAX } else { end };
             }
-            if self.matters(&mut one, exists.as_ref(), &body.what)? {
+            if self.matters(&mut one, exists.as_ref(), &body)? {
                 one.author = match body.changes.get("author").and_then(Value::as_str) {
                     Some(author) => self.interned(author),
                     None => self.author(exists.as_ref(), &body.actor)?,
@@ -140,7 +141,7 @@ impl<'a> Collector<'a> {
     }
 
     /// Whether an event changes anything that exists at the point. Marks whether an end of an account or role is an earlier one.
-    fn matters(&self, one: &mut Withdrawal, realm: Option<&RealmId>, what: &str) -> Result<bool, Abort> {
+    fn matters(&self, one: &mut Withdrawal, realm: Option<&RealmId>, event: &Said<'_>) -> Result<bool, Abort> {
         let (past, last) = (self.past, self.last);
         if let Object::Event(number) = one.object {
             return Ok(number <= past.audit_head(&one.realm)?.count);
@@ -169,7 +170,7 @@ impl<'a> Collector<'a> {
             Object::Approval(of) => user::get(past, realm, of.0)?.is_some(),
             // A code that was used twice need not have a refresh token.
             Object::Grant(id) => {
-                !what.starts_with("refresh.") || past.get::<RefreshFamilies>(&(realm.clone(), *id))?.is_some()
+                !event.what.starts_with("refresh.") || past.get::<RefreshFamilies>(&(realm.clone(), *id))?.is_some()
             }
             // Tokens issued after the point end anyway.
             Object::Token(jti) => {
@@ -187,6 +188,17 @@ impl<'a> Collector<'a> {
             }
             Object::Member(of) => !left(past, last, realm, of)?.is_empty(),
             Object::Manager(of) => one.gives_back || past.get::<GroupManagers>(&(realm.clone(), of.0, of.1))?.is_some(),
+            Object::Owner(of) => {
+                one.gives_back || past.get::<ClientOwners>(&(realm.clone(), of.1.clone(), of.0))?.is_some()
+            }
+            Object::RoleDefinition(role) if one.kind == Kind::AppRoleDeletion => {
+                is_role_deleted(past, last, realm, role)?
+            }
+            Object::RoleDefinition(role) => {
+                let kept = event.changes.get("includes").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
+                lost_includes(past, last, realm, role)?.iter().any(|lost| kept.iter().all(|kept| kept != lost))
+            }
+            Object::Invitation(id) => is_invitation_ended(past, last, realm, *id)?,
             Object::Realm | Object::Key(_) | Object::Event(_) => true,
         })
     }
@@ -233,15 +245,18 @@ impl<'a> Collector<'a> {
         new
     }
 
-    /// Adds what events would say that are not kept any more.
-    fn compare(&mut self, chain: &str) -> Result<(), Abort> {
-        let (name, Some(realm)) = self.realm(chain)? else { return Ok(()) };
+    /// Adds the losses of a realm that no event has reported.
+    fn add_losses(&mut self, realm: &RealmId, losses: Vec<Loss>) -> Result<(), Abort> {
+        if losses.is_empty() {
+            return Ok(());
+        }
+        let name = self.realm(realm.as_str())?.0;
         // Where an event was found, it is used and not the comparison: it also tells who did it.
         let of_chain = self.found.iter().filter(|one| one.realm == name);
         let latest: BTreeMap<_, bool> = of_chain.map(|one| ((one.kind, one.object.clone()), !one.gives_back)).collect();
         let touched: BTreeSet<Object> = latest.keys().map(|(_, object)| object.clone()).collect();
         let author = self.interned("unknown");
-        for Loss { kind, object, end_ms } in losses(self.past, self.last, &realm)? {
+        for Loss { kind, object, end_ms } in losses {
             let is_told = latest.get(&(kind, object.clone())).is_some_and(|takes| *takes);
             // Many events end tokens as well.
             let follows = matches!(kind, Kind::UserTokens | Kind::ClientTokens) && touched.contains(&object);
@@ -262,15 +277,19 @@ impl<'a> Collector<'a> {
         Ok(())
     }
 
-    /// The withdrawals that still stand. Withdrawn signing keys are found by comparing the states.
+    /// The withdrawals that still stand. Withdrawn signing keys and used invitations are found by comparing the states.
     ///
     /// # Errors
     /// When storage fails.
     pub fn finish(mut self) -> Result<Withdrawals, Abort> {
         for chain in std::mem::take(&mut self.incomplete) {
-            self.compare(&chain)?;
+            if let (_, Some(realm)) = self.realm(&chain)? {
+                self.add_losses(&realm, losses(self.past, self.last, &realm)?)?;
+            }
         }
         for realm in realm::list(self.past)? {
+            // A registration uses up an invitation without an event that names it.
+            self.add_losses(&realm.key, ended_invitations(self.past, self.last, &realm.key)?)?;
             for key in keys::list(self.past, &realm.key)? {
                 let is_retired = |state| state == KeyState::Retired;
                 if is_retired(key.row.state()?) {

@@ -5,13 +5,14 @@ use std::collections::BTreeSet;
 use raft_store_core::{Abort, Key, Read as _, Stored, Table, View};
 
 use super::kind::Kind;
-use super::repeat::lost_identity;
+use super::repeat::{is_role_deleted, lost_identity, lost_includes};
 use super::withdrawal::Object;
-use crate::app_role::Assignments;
+use crate::app_role::{Assignments, RoleCatalogues, RoleName};
+use crate::client::registration::ClientOwners;
 use crate::client::{Client, ClientNotBefore, Clients};
 use crate::consent::Consents;
 use crate::group::{GroupManagers, Groups, MembersOfGroup, Memberships};
-use crate::ids::{GroupId, RealmId};
+use crate::ids::{ClientId, GroupId, InvitationId, RealmId};
 use crate::password::Passwords;
 use crate::realm::RealmNotBefore;
 use crate::refresh::RefreshFamilies;
@@ -19,7 +20,7 @@ use crate::role::{GivenRoles, Holder};
 use crate::token::revoked::RevokedTokens;
 use crate::token::{ConsentNotBefore, EndedGrants, Jti};
 use crate::user::{self, Status, User, UserNotBefore, Users};
-use crate::{erasure, factor};
+use crate::{client, erasure, factor, invitation};
 
 /// Rows read at once.
 const PIECE: usize = 1_000;
@@ -54,7 +55,7 @@ fn each<T: Table>(
 /// Everything that people and clients of a realm have lost.
 pub(super) fn losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Result<Vec<Loss>, Abort> {
     let point = Some(past.revision());
-    let mut found = Vec::new();
+    let mut found = definitions_and_owners_lost(past, last, realm)?;
     if last.marker::<RealmNotBefore>(realm)? > point {
         found.push(loss(Kind::RealmTokens, Object::Realm));
     }
@@ -155,6 +156,57 @@ pub(super) fn losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Resul
         }
         Ok(())
     })?;
+    Ok(found)
+}
+
+/// Application roles that were deleted or include less, and owners who were removed, of clients that still exist.
+fn definitions_and_owners_lost(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Result<Vec<Loss>, Abort> {
+    let mut found = Vec::new();
+    each::<RoleCatalogues>(past, realm, |Stored { key: (_, application), row, .. }| {
+        if let Ok(id) = ClientId::parse(&application)
+            && client::get(last, realm, &id)?.is_none()
+        {
+            return Ok(());
+        }
+        for role in row.roles.keys().map(|name| RoleName::stored(&application, name)) {
+            if is_role_deleted(past, last, realm, &role)? {
+                found.push(loss(Kind::AppRoleDeletion, Object::RoleDefinition(Box::new(role))));
+            } else if !lost_includes(past, last, realm, &role)?.is_empty() {
+                found.push(loss(Kind::AppRoleIncludes, Object::RoleDefinition(Box::new(role))));
+            }
+        }
+        Ok(())
+    })?;
+    each::<ClientOwners>(past, realm, |Stored { key, .. }| {
+        let is_there = client::get(last, realm, &key.1)?.is_some() && user::get(last, realm, key.2)?.is_some();
+        if is_there && last.get::<ClientOwners>(&key)?.is_none() {
+            found.push(loss(Kind::ClientOwner, Object::Owner(Box::new((key.2, key.1)))));
+        }
+        Ok(())
+    })?;
+    Ok(found)
+}
+
+/// Whether the link of an invitation at the point was revoked, used or replaced. One that has expired stays expired anyway.
+pub(super) fn is_invitation_ended(
+    past: &View<'_>,
+    last: &View<'_>,
+    realm: &RealmId,
+    id: InvitationId,
+) -> Result<bool, Abort> {
+    let Some(before) = invitation::get(past, realm, id)? else { return Ok(false) };
+    let has_another_link = invitation::get(last, realm, id)?.is_none_or(|now| now.row.token != before.row.token);
+    Ok(has_another_link && before.row.ends_ms > last.now().0)
+}
+
+/// All such invitations of a realm.
+pub(super) fn ended_invitations(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Result<Vec<Loss>, Abort> {
+    let mut found = Vec::new();
+    for Stored { key: (_, id), .. } in invitation::list(past, realm)? {
+        if is_invitation_ended(past, last, realm, id)? {
+            found.push(loss(Kind::Invitation, Object::Invitation(id)));
+        }
+    }
     Ok(found)
 }
 

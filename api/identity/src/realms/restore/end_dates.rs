@@ -2,14 +2,14 @@
 //!
 //! The end of an account or of a membership that lies after the point may have been put off in what was lost. If it
 //! counted, people would lose their access on a date that nobody means any more. So it is moved to a list, and an operator
-//! puts it back or drops it. What else ends by date can't be put off: tokens, sessions, approvals and links have the end
-//! that they were given.
+//! puts it back or drops it. Roles have a list of their own ([`HeldRoleEnds`]).
 
 use std::collections::VecDeque;
 
 use raft_store_core::{Abort, Level, Read, Set, SetId, Stored, Table, TableId, Through, Tx, TxDecision, View};
 use serde_json::{Value, json};
 
+use super::role_ends::HeldRoleEnds;
 use super::walk::Walk;
 use crate::access::{self, Allowed, Caller, Right};
 use crate::domain_error::{Class, Refusal};
@@ -112,6 +112,16 @@ impl<'a> EndDates<'a> {
     #[must_use]
     pub const fn new(past: &'a View<'a>) -> Self {
         Self { past, people: Walk::new(), memberships: Walk::new(), found: VecDeque::new() }
+    }
+
+    /// Only those of accounts.
+    pub(super) fn of_accounts(past: &'a View<'a>) -> Self {
+        Self { memberships: Walk::skipped(), ..Self::new(past) }
+    }
+
+    /// Only those of memberships.
+    pub(super) fn of_memberships(past: &'a View<'a>) -> Self {
+        Self { people: Walk::skipped(), ..Self::new(past) }
     }
 
     /// The dates for the next transaction with [`hold_end_dates`]; `None`: there are no more.
@@ -316,5 +326,6 @@ pub(crate) fn held_end_dates(
 /// # Errors
 /// When storage fails.
 pub fn count_held(view: &View<'_>, most: usize) -> Result<usize, Abort> {
-    Ok(view.scan::<HeldEndDates>(&(), None, most)?.len())
+    let dates = view.scan::<HeldEndDates>(&(), None, most)?.len();
+    Ok(dates + view.scan::<HeldRoleEnds>(&(), None, most - dates)?.len())
 }

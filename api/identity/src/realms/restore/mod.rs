@@ -17,32 +17,36 @@
 //!   [`PastLife::point_ms`].
 //! - Programs that verify tokens offline know nothing of all this.
 //!
-//! # Power that was taken away
+//! # Access that was taken away
 //!
-//! [`withdrawals`] reads the audit events after the point, [`summary`] lists what stands of them, and
-//! [`Withdrawals::without_author`] leaves out what one author did. All that is for before anything is written.
-//!
-//! # The transactions of the new life
-//!
-//! 1. [`begin_life`], and [`erase_again`](crate::erasure::erase_again) for everybody who was erased after the point.
-//! 2. [`hold_end_dates`] for each step of [`EndDates`]: dates that may have been put off wait for an operator.
-//! 3. [`take_signing_keys`] for each realm, and [`keep_audit_events`] for each audit chain.
-//! 4. [`take_refresh_families`] for each step of [`UsedFamilies`].
-//! 5. [`repeat`] for each withdrawal.
+//! [`withdrawals_since`] reads the audit events after the point, [`summary`] lists the revocations that still stand, and
+//! [`Withdrawals::without_author`] leaves out what one author did. A [`RestorePlan`] adds what each table declares in
+//! [`crate::tables`]: the restrictions that are reverted, the deadlines that are held, and the records that come from the last
+//! state. All that is for before anything is written; [`RestorePlan::steps`] are the transactions of the new life.
 //!
 //! The state at the point must be viewed at the time of the point, and the last one at its own: what has expired since
 //! would not be seen.
 
 mod begin;
+mod chains;
 mod collect;
 mod compare;
+mod diff;
 mod end_dates;
+mod extract;
+pub(crate) mod hold;
 mod inventory;
 mod kind;
+pub(crate) mod latest;
+pub(crate) mod lifecycle;
 mod past_life;
+mod plan;
 mod refresh_tokens;
 mod repeat;
+pub(crate) mod restriction;
 mod retention;
+pub(crate) mod rewrite;
+mod role_ends;
 mod scrub;
 mod scrub_renew;
 mod scrub_stays;
@@ -66,6 +70,8 @@ mod inventory_test;
 #[cfg(test)]
 mod life_test;
 #[cfg(test)]
+mod plan_test;
+#[cfg(test)]
 mod repeat_test;
 #[cfg(test)]
 mod scrub_test;
@@ -73,19 +79,29 @@ mod scrub_test;
 pub(crate) mod testing;
 
 pub use begin::{Restored, begin_life};
+pub use chains::withdrawals_since;
 pub use collect::{Collector, ShippedEvent, withdrawals};
 pub use end_dates::{
     EndDate, EndDates, HeldDatesOfUser, HeldEndDate, HeldEndDates, HeldError, apply_held, count_held, drop_held,
     hold_end_dates,
 };
+pub use extract::{ExtractOmissions, extract_omissions};
 pub use inventory::{Inventory, inventory};
-pub use kind::Kind;
+pub use kind::{Kind, restricting_events};
+pub use lifecycle::RestoreStep;
 pub(crate) use past_life::lost;
 pub use past_life::{PastLife, PastLives, life_of};
+pub use plan::{HeldDeadlines, RestorePlan};
 pub use refresh_tokens::{UsedFamilies, take_refresh_families};
 pub use repeat::repeat;
+pub use restriction::{
+    NamedRestriction, Restriction, RevertedKey, RevertedRestriction, RevertedRestrictions, acknowledge_reverted,
+    count_reverted, list_reverted,
+};
 pub use retention::keep_audit_events;
-pub use scrub::{LOGIN, Scrub, ScrubStep, Scrubbed, scrub};
+pub use rewrite::LOGIN;
+pub use role_ends::{AnyRole, HeldRoleEnd, HeldRoleEnds, HeldRoleKey, apply_held_role_end, drop_held_role_end};
+pub use scrub::{ScrubSummary, Scrubbed, scrub_steps, scrub_summary};
 pub use scrub_renew::{FreshSecrets, fresh_secrets, give_password, note_scrub, password_steps, renew};
 pub use scrub_stays::Stays;
 pub use signing_keys::take_signing_keys;
@@ -95,3 +111,4 @@ pub use withdrawal::{AuthorError, Object, Withdrawal, Withdrawals};
 
 pub(crate) use end_dates::{held_end_dates, purge as purge_held};
 pub(crate) use past_life::{began, counts, is_of_past_life, session_counts};
+pub(crate) use role_ends::held_role_ends;

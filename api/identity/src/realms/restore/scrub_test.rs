@@ -3,15 +3,25 @@
 use raft_store_core::layout::{self, Kind};
 use raft_store_core::{Keyspace, Read as _, TableId};
 
-use super::{Scrub, Scrubbed, Stays, fresh_secrets, give_password, note_scrub, password_steps, renew, scrub};
+use super::{
+    Scrubbed, Stays, extract_omissions, fresh_secrets, give_password, note_scrub, password_steps, renew, scrub_steps,
+    scrub_summary,
+};
+use crate::app_role::{Assignment, Assignments, Catalogue, Definition, RoleCatalogues, RoleName};
 use crate::client::{Client, ClientPatch, Clients};
+use crate::exchange::policy::{ExchangePolicies, ExchangePolicy, ExchangePolicyId};
 use crate::group::{Group, Groups, Membership, Memberships};
 use crate::ids::{GroupId, UserId, VoName};
 use crate::keys::{self, SigningKeys};
 use crate::opaque::TokenHash;
+use crate::organisation::{Organisation, Organisations};
 use crate::password::{self, HashParams};
 use crate::policy::{PolicyId, ScopePolicies, ScopePolicy};
+use crate::policy_set::{PolicyFile, PolicyFiles};
 use crate::realm::{Realm, Realms};
+use crate::realm_scope::{RealmScope, RealmScopeId, RealmScopes};
+use crate::registration::{RegistrationRequest, RegistrationRequests};
+use crate::role::Holder;
 use crate::session::{Session, Sessions};
 use crate::tables;
 use crate::testing::{World, id, root, vo};
@@ -126,27 +136,80 @@ fn world() -> World {
             ..Session::default()
         };
         let _ = tx.put::<Sessions>((vo(), TokenHash::of(b"session")), session).unwrap();
+        put_authorisation(tx);
     });
     world
 }
 
+fn put_authorisation(tx: &mut raft_store_core::Tx<'_>) {
+    let editor = Definition { description: mark(), ..Definition::default() };
+    let catalogue = Catalogue { roles: [("editor".to_owned(), editor)].into() };
+    tx.put::<RoleCatalogues>((vo(), "robot".to_owned()), catalogue).unwrap().unwrap();
+    let assignment = (vo(), Holder::Group(PHYSICS), RoleName::stored("robot", "editor"));
+    tx.put::<Assignments>(assignment, Assignment::default()).unwrap().unwrap();
+    let (domains, logo) = (vec![format!("{MARK}.example.org")], MARK.into());
+    let organisation = Organisation { name: mark(), domains, manager: mark(), logo };
+    tx.put::<Organisations>((vo(), PHYSICS), organisation).unwrap().unwrap();
+    let scope = RealmScope { value: "wiki".into(), description: mark(), ..RealmScope::default() };
+    tx.put::<RealmScopes>((vo(), RealmScopeId(99)), scope).unwrap().unwrap();
+    let policy = ExchangePolicy { description: mark(), ..ExchangePolicy::default() };
+    tx.put::<ExchangePolicies>((vo(), ExchangePolicyId(99)), policy).unwrap().unwrap();
+    tx.put::<PolicyFiles>((vo(), id("robot"), "a.cedar".into(), 1), PolicyFile { text: mark() }).unwrap().unwrap();
+    let email = "s3cret-1@example.org".to_owned();
+    let request = RegistrationRequest { email, status: 1, ends_ms: u64::MAX, ..RegistrationRequest::default() };
+    tx.put::<RegistrationRequests>((vo(), crate::RequestId([3; 16])), request).unwrap().unwrap();
+}
+
+#[test]
+fn a_copy_has_every_table_that_its_summary_does_not_name_as_missing() {
+    let world = world();
+    let summary = world.store.look(scrub_summary).unwrap();
+    scrubbed(&world);
+    let (dump, mut stays) = (world.store.kv().dump(), Stays::default());
+    let copied: Vec<_> = dump.iter().filter(|(space, key, _)| *space == Keyspace::State && stays.look(key)).collect();
+    let has = |keys: &[&(Keyspace, Vec<u8>, Vec<u8>)], kind: Kind, id: u16| {
+        keys.iter().any(|(_, key, _)| Kind::of(key) == Some(kind) && layout::id_of(key) == Some(id))
+    };
+    let all: Vec<_> = dump.iter().filter(|(space, ..)| *space == Keyspace::State).collect();
+    for table in tables::LIFECYCLES.iter().filter(|table| has(&all, Kind::Row, table.id().0)) {
+        let is_named = summary.omitted.iter().chain(&summary.renewed).any(|name| *name == table.name());
+        assert_eq!(has(&copied, Kind::Row, table.id().0), !is_named, "{}", table.name());
+        for index in table.indexes().iter().filter(|index| has(&all, Kind::Index, index.0)) {
+            assert_eq!(has(&copied, Kind::Index, index.0), !is_named, "{index:?}");
+        }
+    }
+    let newer = [
+        tables::ROLE_CATALOGUES,
+        tables::ROLE_ASSIGNMENTS,
+        tables::ORGANISATIONS,
+        tables::REALM_SCOPES,
+        tables::EXCHANGE_POLICIES,
+    ];
+    assert!(newer.iter().all(|table| has(&copied, Kind::Row, table.0)));
+    assert!(summary.omitted.contains(&"files of policy sets"), "{summary:?}");
+}
+
+#[test]
+fn an_extract_names_the_records_that_it_leaves_out() {
+    let omissions = &world().store.look(extract_omissions).unwrap()["vo"];
+    for name in ["passwords", "assignments of roles"] {
+        assert!(omissions.user.contains(&name) && omissions.group.contains(&name), "{omissions:?}");
+    }
+    assert!(omissions.group.contains(&"organisations") && !omissions.user.contains(&"organisations"));
+    assert!(!omissions.group.contains(&"second factors"), "the realm has none");
+}
+
 /// Scrubs a world, and says what was found.
 fn scrubbed(world: &World) -> Scrubbed {
-    let (steps, found) = world
-        .store
-        .look(|view| {
-            let mut scrub = Scrub::new(view);
-            let mut steps = Vec::new();
-            while let Some(step) = scrub.next_step()? {
-                steps.push(step);
-            }
-            Ok((steps, scrub.found()))
-        })
-        .unwrap();
-    for step in &steps {
-        world.commit(|tx| scrub(tx, step).unwrap());
-    }
-    found
+    let last = super::testing::point(world);
+    let scrub = |last: &raft_store_core::View<'_>| {
+        let (steps, found) = world.store.look(|past| scrub_steps(past, last)).unwrap();
+        for step in &steps {
+            world.commit(|tx| step(tx).unwrap());
+        }
+        Ok(found)
+    };
+    last.store.look(scrub).unwrap()
 }
 
 #[test]

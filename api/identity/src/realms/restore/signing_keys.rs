@@ -11,25 +11,30 @@ use crate::keys::{self, KeyState, SigningKeys};
 use crate::{realm, voms};
 
 /// Gives a realm the signing keys that it had last, with their states: a key that was withdrawn after the point verifies
-/// nothing, and one that came after it goes on signing. Its VOs get the signers that they had last, because sites know only
-/// those. Says whether that changed anything; does nothing for a realm that does not exist at the point.
+/// nothing, and one that came after it goes on signing. Says whether that changed anything; does nothing for a realm that does
+/// not exist at the point.
 ///
 /// # Errors
 /// When storage fails.
 pub fn take_signing_keys(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<bool, Abort> {
-    let (changed, of_vos) = (take(tx, last, realm)?, voms::take_signers(tx, last, realm)?);
-    for vo in &of_vos {
-        Allowed::proven(realm, &Caller::system()).record(tx, "restore.vo_signer", vo.as_str(), Value::Null)?;
-    }
+    let changed = take(tx, last, realm)?;
     if changed {
         let kids: Vec<String> = keys::list(tx, realm)?.into_iter().map(|key| key.key.1.to_string()).collect();
         let changes = json!({ "keys": kids });
         Allowed::proven(realm, &Caller::system()).record(tx, "restore.signing_keys", realm.as_str(), changes)?;
     }
-    Ok(changed || !of_vos.is_empty())
+    Ok(changed)
 }
 
-/// Does so for signing keys alone, without an audit event.
+/// Gives the VOs of a realm the signers that they had last, because sites know only those.
+pub(super) fn take_vo_signers(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<(), Abort> {
+    for vo in voms::take_signers(tx, last, realm)? {
+        Allowed::proven(realm, &Caller::system()).record(tx, "restore.vo_signer", vo.as_str(), Value::Null)?;
+    }
+    Ok(())
+}
+
+/// [`take_signing_keys`] without an audit event.
 pub(super) fn take(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId) -> Result<bool, Abort> {
     let mut wanted = keys::list(last, realm)?;
     // Without any key the realm could issue nothing.

@@ -1,8 +1,10 @@
 //! The states of a restore, for this crate's tests.
 
-use raft_store_core::{Chain, Read as _, Revision, TxDecision};
+use raft_store_core::{Chain, Read as _, Revision, TxDecision, View};
 
-use super::{Kind, Restored, ShippedEvent, Withdrawal, Withdrawals, begin_life, repeat, summary, withdrawals};
+use super::{
+    Kind, RestorePlan, Restored, ShippedEvent, Withdrawal, Withdrawals, begin_life, repeat, summary, withdrawals,
+};
 use crate::client::ClientPatch;
 use crate::ids::UserId;
 use crate::keys::KeyCache;
@@ -54,6 +56,26 @@ pub(crate) fn found(past: &World, last: &World) -> Withdrawals {
         events.iter().map(|event| ShippedEvent { chain, body: &event.body, revision: event.index, stamp: event.stamp })
     });
     past.store.look(|past| Ok(last.store.look(|last| withdrawals(past, last, shipped)).unwrap())).unwrap()
+}
+
+/// The plan for restoring the state `past`.
+pub(crate) fn plan(past: &World, last: &World, withdrawals: Withdrawals) -> RestorePlan {
+    past.store.look(|past| Ok(last.store.look(|last| RestorePlan::new(past, last, withdrawals)))).unwrap().unwrap()
+}
+
+/// Restores the state `past` with all steps of its plan.
+pub(crate) fn restore(past: &World, last: &World, withdrawals: Withdrawals) -> World {
+    let (plan, life) = (plan(past, last, withdrawals), super::life_of(last.revision()) + 1);
+    let restored = restored(past, life);
+    let new = World { store: past.store.fork(Revision(life << 44)), keys: KeyCache::new() };
+    let run = |past: &View<'_>, last: &View<'_>| {
+        for step in plan.steps(past, last, &restored)? {
+            new.commit(|tx| step(tx).unwrap());
+        }
+        Ok(())
+    };
+    past.store.look(|past| Ok(last.store.look(|last| run(past, last)))).unwrap().unwrap();
+    new
 }
 
 /// Repeating one withdrawal is a small transaction.

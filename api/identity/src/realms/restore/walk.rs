@@ -15,6 +15,11 @@ impl<T: Table> Walk<T> {
         Self { after: None, ended: false }
     }
 
+    /// A walk that returns no rows.
+    pub(super) const fn skipped() -> Self {
+        Self { after: None, ended: true }
+    }
+
     /// The next rows; `None` after the last.
     pub(super) fn next(&mut self, view: &View<'_>) -> Result<Option<Vec<Stored<T>>>, Abort> {
         if self.ended {

@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use super::kind::Kind;
 use crate::app_role::RoleName;
-use crate::ids::{ClientId, GroupId, Kid, UserId};
+use crate::ids::{ClientId, GroupId, InvitationId, Kid, UserId};
 use crate::role::{Holder, Role};
 use crate::token::GrantId;
 
@@ -43,6 +43,12 @@ pub enum Object {
     Member(Box<(UserId, Vec<GroupId>)>),
     /// A group, and who managed it.
     Manager(Box<(GroupId, UserId)>),
+    /// The definition of an application role.
+    RoleDefinition(Box<RoleName>),
+    /// An invitation.
+    Invitation(InvitationId),
+    /// A user, and a client that they owned.
+    Owner(Box<(UserId, ClientId)>),
 }
 
 impl Object {
@@ -91,6 +97,14 @@ impl Object {
                 Self::Member(Box::new((named()?, left)))
             }
             Kind::Manager => Self::Manager(Box::new((GroupId::parse(object).ok()?, named()?))),
+            Kind::AppRoleDeletion | Kind::AppRoleIncludes => {
+                Self::RoleDefinition(Box::new(RoleName::parse(object).ok()?))
+            }
+            Kind::Invitation => Self::Invitation(InvitationId::parse(object).ok()?),
+            Kind::ClientOwner => {
+                let owner = UserId::parse(changes.get("owner")?.as_str()?).ok()?;
+                Self::Owner(Box::new((owner, ClientId::parse(object).ok()?)))
+            }
             Kind::RealmTokens => Self::Realm,
             Kind::SigningKey => Self::Key(Kid::parse(object).ok()?),
             Kind::ErasedEvent => Self::Event(object.parse().ok()?),
@@ -114,6 +128,9 @@ impl fmt::Display for Object {
             Self::AppRole(of) => of.0.fmt(f),
             Self::Member(of) => of.0.fmt(f),
             Self::Manager(of) => of.0.fmt(f),
+            Self::RoleDefinition(role) => role.fmt(f),
+            Self::Invitation(id) => id.fmt(f),
+            Self::Owner(of) => of.1.fmt(f),
         }
     }
 }
@@ -153,6 +170,8 @@ pub struct Withdrawals {
     /// Those that stand come first.
     all: Vec<Withdrawal>,
     standing: usize,
+    /// Those that stood until their author was left out, and that no other author has made as well.
+    left_out: Vec<Withdrawal>,
 }
 
 impl Deref for Withdrawals {
@@ -212,7 +231,13 @@ impl Withdrawals {
         }
         all.sort_unstable_by_key(|one| (!one.stands, one.place));
         let standing = all.partition_point(|one| one.stands);
-        Self { all, standing }
+        Self { all, standing, left_out: Vec::new() }
+    }
+
+    /// The revocations that are not repeated because of [`Self::without_author`].
+    #[must_use]
+    pub fn left_out(&self) -> &[Withdrawal] {
+        &self.left_out
     }
 
     /// Leaves out whatever an author did after the point, as if it had not happened. Says how many of those that stood
@@ -225,9 +250,14 @@ impl Withdrawals {
         let authors: BTreeSet<&Arc<str>> = self.all.iter().map(|one| &one.author).collect();
         let author = find(&authors, name)?;
         let before = self.standing;
+        let mut left_out = std::mem::take(&mut self.left_out);
+        left_out.extend(self.iter().filter(|one| one.author == author).cloned());
         let mut all = std::mem::take(&mut self.all);
         all.retain(|one| one.author != author);
         *self = Self::of(all);
+        let repeated: BTreeSet<_> = self.iter().map(Withdrawal::about).collect();
+        left_out.retain(|one| !repeated.contains(&one.about()));
+        self.left_out = left_out;
         Ok(before.saturating_sub(self.standing))
     }
 }

@@ -38,7 +38,7 @@ pub use record::{ClientOwner, ClientOwners, Registration, RegistrationRate, Regi
 pub use register::{Fresh, Registered, RegistrationError, register};
 pub use renew::renew_secret;
 
-pub(crate) use owner::{claim, clients_of, owners, purge};
+pub(crate) use owner::{claim, clients_of, owners, purge, release};
 pub(crate) use record::{ClientsOfOwner, registration};
 pub(crate) use scopes::offerable;
 

@@ -82,7 +82,7 @@ pub(super) fn answer_for(tx: &mut Tx<'_>, client: &Stored<Clients>, user: UserId
 
 /// Takes a client from an owner. One that a person registered and nobody owns any more goes when nobody uses it; for one that
 /// others own, another owner answers.
-pub(super) fn release(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId, user: UserId) -> Result<(), Abort> {
+pub(crate) fn release(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId, user: UserId) -> Result<(), Abort> {
     tx.delete::<ClientOwners>(&(realm.clone(), client.clone(), user))?;
     let registered = registration(tx, realm, client)?.filter(|row| !row.registered_by.is_empty());
     let Some(registered) = registered else { return Ok(()) };

@@ -1,5 +1,6 @@
 //! Takes away again, in the state at the point, what was taken away after it.
 
+mod app_role;
 mod client;
 mod group;
 mod person;
@@ -12,9 +13,11 @@ use super::signing_keys;
 use super::withdrawal::{Object, Withdrawal};
 use crate::access::Caller;
 use crate::app_role::{Assignment, Assignments};
+use crate::client::registration;
 use crate::consent::Consents;
 use crate::group::GroupManagers;
 use crate::ids::RealmId;
+use crate::invitation::Invitations;
 use crate::realm::{self, RealmNotBefore};
 use crate::role::{GivenRole, GivenRoles, Holder};
 use crate::token::ConsentNotBefore;
@@ -22,6 +25,7 @@ use crate::token::revoked::RevokedTokens;
 use crate::user::UserNotBefore;
 use crate::{audit, event, grant, user};
 
+pub(super) use app_role::{is_deleted as is_role_deleted, lost_includes};
 pub(super) use group::left;
 pub(super) use person::lost_identity;
 
@@ -65,6 +69,11 @@ pub fn repeat(tx: &mut Tx<'_>, last: &impl Read, withdrawal: &Withdrawal) -> Res
                 vec![("user", json!(of.0.to_string())), ("left", json!(left))]
             }
             Object::Manager(of) => vec![("user", json!(of.1.to_string()))],
+            Object::Owner(of) => vec![("owner", json!(of.0.to_string()))],
+            Object::RoleDefinition(role) if withdrawal.kind == Kind::AppRoleIncludes => {
+                let realm = RealmId::parse(&withdrawal.realm).map_err(|_| Abort::corrupt("realm of an audit event"))?;
+                vec![("includes", json!(app_role::includes(tx, &realm, role)?))]
+            }
             _ if withdrawal.kind == Kind::EndTime => vec![("end_time_ms", json!(withdrawal.end_ms))],
             _ => Vec::new(),
         };
@@ -133,6 +142,16 @@ fn in_realm(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId, withdrawal: &Wit
         }
         Object::Member(of) => group::leave(tx, last, realm, of),
         Object::Manager(of) => tx.delete::<GroupManagers>(&(realm.clone(), of.0, of.1)),
+        Object::RoleDefinition(role) if withdrawal.kind == Kind::AppRoleDeletion => app_role::delete(tx, realm, role),
+        Object::RoleDefinition(role) => app_role::remove_includes(tx, last, realm, role),
+        Object::Invitation(id) => tx.delete::<Invitations>(&(realm.clone(), *id)),
+        Object::Owner(of) => {
+            let is_owner = registration::owners(tx, realm, &of.1)?.contains(&of.0);
+            if is_owner {
+                registration::release(tx, realm, &of.1, of.0)?;
+            }
+            Ok(is_owner)
+        }
         Object::Key(_) => signing_keys::take(tx, last, realm),
         Object::Event(_) => Ok(false),
     }

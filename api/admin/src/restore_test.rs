@@ -1,0 +1,360 @@
+//! After any changes and a restore, nobody has access that they lacked in the last state, unless the restore has listed it.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use raft_store_core::memory::MemoryStore;
+use raft_store_core::{Read as _, Revision, Store, TxDecision, View};
+use serde_json::{Value, json};
+use woad_identity::Caller;
+use woad_identity::restore::{self, RestorePlan, Restored, ShippedEvent};
+
+use crate::testing::{Answer, World};
+
+/// Requests that build the state at the restore point. Paths are below the realm.
+const SETUP: &str = r#"
+PATCH . {"settings":{"registration":"approval"}}
+POST /users {"user_name":"ann","emails":[{"value":"ann@example.org","primary":true}]}
+POST /users {"user_name":"bob"}
+POST /users {"user_name":"cid"}
+POST /users {"user_name":"dan"}
+POST /users/name:ann/linked {"kind":"oidc","issuer":"https://idp.example","subject":"ann-there"}
+POST /users/name:ann/certificates {"subject":"CN=Ann","issuer":"CN=Old CA"}
+PUT /users/name:ann/attributes/clearance {"value":"high"}
+PUT /users/name:bob/authorities/reader
+POST /groups {"full_name":"staff"}
+POST /groups {"full_name":"desk"}
+POST /groups {"full_name":"banned"}
+POST /groups {"full_name":"gone"}
+POST /groups {"full_name":"old-name"}
+POST /groups {"full_name":"nomad"}
+POST /groups {"full_name":"cern"}
+POST /groups {"full_name":"desy"}
+PUT /groups/name:staff/members/name:ann
+PUT /groups/name:staff/members/name:bob
+PUT /groups/name:desk/members/name:ann
+PUT /groups/name:staff/managers/name:bob
+POST /roles {"role":"auditor","user":"ann"}
+POST /roles {"role":"client-administrator","group":"desk"}
+POST /roles {"role":"reader","group":"cern"}
+POST /clients {"client_id":"wiki","client":{"client_name":"Wiki","grant_types":["authorization_code"],"scope":"openid email","redirect_uris":["https://a.example/cb","https://b.example/cb"]}}
+POST /clients {"client_id":"job","client":{"client_name":"Job","grant_types":["client_credentials"],"scope":"openid"}}
+POST /clients {"client_id":"old","client":{"client_name":"Old","grant_types":["client_credentials"],"scope":"openid"}}
+PUT /application-roles?role=wiki/admin {}
+PUT /application-roles?role=wiki/owner {}
+PUT /application-roles?role=wiki/editor {}
+PUT /application-roles?role=wiki/guest {}
+PUT /application-roles?role=wiki/muted {}
+PUT /application-roles?role=wiki/reader {"includes":["owner"]}
+POST /application-roles/assignments {"role":"wiki/admin","user":"ann"}
+POST /application-roles/assignments {"role":"wiki/editor","user":"ann"}
+POST /application-roles/assignments {"role":"wiki/guest","group":"desk"}
+POST /application-roles/assignments {"role":"wiki/reader","user":"bob"}
+PATCH /clients/wiki/policies {"files":{"w.cedarschema":"entity page; action read appliesTo { principal: User, resource: page };","open.cedar":"permit (principal, action, resource);","ban.cedar":"forbid (principal in Role::\"muted\", action, resource);"}}
+POST /scope-policies {"rule":"DENY","group":"banned","scopes":["email"]}
+POST /scope-policies {"rule":"PERMIT","user":"ann","scopes":["storage.read:/"]}
+POST /scope-policies {"rule":"PERMIT","user":"bob","scopes":["compute.read"]}
+POST /exchange-policies {"rule":"PERMIT","from":"job","description":"from-job"}
+POST /scopes {"scope":"tape"}
+POST /scopes {"scope":"disk"}
+POST /invitations {"email":"wrong@example.org","groups":["staff"]}
+POST /invitations {"email":"twice@example.org","groups":["staff"]}
+PUT /organisations?group=cern {"name":"CERN","domains":["cern.example","old.example"]}
+PUT /organisations?group=desy {"name":"DESY","domains":["desy.example"]}
+PUT /receivers/crm {"url":"https://crm.example/hook"}
+PUT /receivers/log {"url":"https://log.example/hook"}
+POST /identity-managers {"id":"hr","preset":"scim"}
+POST /identity-managers {"id":"temps","preset":"scim"}
+POST /vos {"name":"staff","host":"voms.example.org","port":15000}
+POST /vos {"name":"desk","host":"voms.example.org","port":15001}
+"#;
+
+/// One change that narrows access on each line: its audit event | the request | the probe | what the restore lists.
+///
+/// A probe is a path and a text that its answer contains while the access exists, or lacks if it begins with `!`. A change with
+/// nothing to list must be repeated.
+const CHANGES: &str = r#"
+app_role.delete | DELETE /application-roles?role=wiki/admin | /reports/access?user=ann wiki/admin |
+app_role.define | PUT /application-roles?role=wiki/reader {} | /reports/access?user=bob wiki/owner |
+user.withdraw_app_role | DELETE /application-roles/assignments?role=wiki/editor&user=ann | /reports/access?user=ann wiki/editor |
+user.grant_app_role | POST /application-roles/assignments {"role":"wiki/muted","user":"bob"} | /reports/access?user=bob !wiki/muted | granted wiki/muted
+user.grant_app_role | POST /application-roles/assignments {"role":"wiki/reader","user":"bob","starts_ms":1900000000000} | /reports/access?user=bob wiki/reader | wiki/reader starts later
+group.withdraw_app_role | DELETE /application-roles/assignments?role=wiki/guest&group=desk | /reports/access?user=ann wiki/guest |
+policy_set.save | PATCH /clients/wiki/policies {"files":{"open.cedar":null}} | /clients/wiki/policies open.cedar | Cedar policies of client wiki
+invitation.withdraw | DELETE /invitations/~wrong@example.org | /invitations wrong@example.org |
+client.update | PATCH /clients/wiki {"scope":"openid"} | /clients/wiki email | scopes removed: email
+client.update | PATCH /clients/wiki {"redirect_uris":["https://a.example/cb"]} | /clients/wiki b.example | redirect URIs removed: https://b.example/cb
+client.update | PATCH /clients/wiki {"require_second_factor":true} | /clients/wiki !"require_second_factor":true | require_second_factor
+client.disable | POST /clients/job/disable | /clients/job "active":true |
+client.delete | DELETE /clients/old | /clients/old "active":true |
+user.suspend | POST /users/name:cid/suspend | /users/name:cid "status":"active" |
+user.delete | DELETE /users/name:dan | /users/name:dan "status":"active" |
+user.set_end_time | PUT /users/name:cid/end-time {"end_time_ms":1900000000000} | /users/name:cid !1900000000000 |
+user.update | PATCH /users/name:ann {"emails":[{"value":"new@example.org","primary":true}]} | /users/name:ann ann@example.org | an email address was removed
+user.update | DELETE /users/name:ann/attributes/clearance | /users/name:ann clearance | attributes changed
+user.unlink_identity | POST /users/name:ann/linked/remove {"kind":"oidc","issuer":"https://idp.example","subject":"ann-there"} | /users/name:ann ann-there |
+user.move_certificates | POST /certificates/move-issuer {"from":"CN=Old CA","to":"CN=New CA"} | /users/name:ann Old CA | a certificate or linked account
+user.set_manager | PUT /users/name:bob/identity-manager {"to":"hr"} | /identity-managers/hr/people !bob | the identity source changed
+user.withdraw_authority | DELETE /users/name:bob/authorities/reader | /roles?user=bob "reader" |
+user.withdraw_role | DELETE /roles?role=auditor&user=ann | /roles?user=ann auditor |
+group.withdraw_role | DELETE /roles?role=reader&group=cern | /roles?group=cern "reader" |
+group.remove_manager | DELETE /groups/name:staff/managers/name:bob | /groups/name:staff/managers bob |
+group.remove_member | DELETE /groups/name:desk/members/name:ann | /groups/name:desk/members ann |
+group.remove_member | DELETE /groups/name:staff/members/name:ann | /groups/name:staff/members ann | removed from staff
+group.add_member | PUT /groups/name:staff/members/name:bob {"ends_ms":1900000000000} | /groups/name:staff/members !1900000000000 | membership in staff was shortened
+group.add_member | PUT /groups/name:banned/members/name:bob | /groups/name:banned/members !bob | added to banned
+group.delete | DELETE /groups/name:gone | /groups "gone" | group gone: deleted
+group.update | PATCH /groups/name:old-name {"leaf":"new-name"} | /groups old-name | group old-name: renamed
+group.move | PUT /groups/name:nomad/parent {"parent":"cern"} | /groups !cern/nomad | group nomad: moved
+organisation.set | PUT /organisations?group=cern {"name":"CERN","domains":["cern.example"]} | /organisations old.example | organisation cern: changed
+organisation.delete | DELETE /organisations?group=desy | /organisations desy.example | organisation desy: deleted
+scope_policy.create | POST /scope-policies {"rule":"DENY","scopes":["profile"]} | /scope-policies !profile | scope policy
+scope_policy.update | PUT /scope-policies/3 {"rule":"PERMIT","user":"ann","scopes":["openid"]} | /scope-policies storage.read | scope policy 3: changed
+scope_policy.delete | DELETE /scope-policies/4 | /scope-policies compute.read | scope policy 4:
+exchange_policy.create | POST /exchange-policies {"rule":"DENY","to":"wiki","description":"to-wiki"} | /exchange-policies !to-wiki | exchange policy
+exchange_policy.delete | DELETE /exchange-policies/1 | /exchange-policies from-job | exchange policy 1:
+scope.create | POST /scopes {"scope":"vault","restricted":true} | /scopes !vault | vault
+scope.update | PUT /scopes/~tape {"scope":"tape","description":"closed","restricted":true} | /scopes !closed | scope tape: changed
+scope.delete | DELETE /scopes/~disk | /scopes "disk" | scope disk:
+realm.update | PATCH . {"settings":{"password_min_length":17}} | . !"password_min_length":17 | password_min_length
+rules.create | PATCH /rules {"url":"https://example.org/aup"} | /rules !example.org/aup | acceptable use policy: created
+receiver.delete | DELETE /receivers/crm | /receivers crm.example | event subscription crm: deleted
+receiver.set | PUT /receivers/log {"url":"https://safe.example/hook"} | /receivers log.example/hook | event subscription log: changed
+idm.update | PATCH /identity-managers/hr {"settings":{"name":"Renamed"}} | /identity-managers/hr !Renamed | identity source hr: changed
+idm.delete | DELETE /identity-managers/temps | /identity-managers temps | identity source temps: deleted
+vo.update | PATCH /vos/staff {"settings":{"max_lifetime_seconds":777}} | /vos/staff !"max_lifetime_seconds":777 | VO staff: changed
+vo.delete | DELETE /vos/desk | /vos 15001 | VO desk: deleted
+"#;
+
+/// Events that need a browser, a client, a job or a second state of the same record. The tests in `woad_identity::restore` have
+/// the effects of these on the stored records.
+const IN_THE_DOMAIN: &str = "audit.erase client.end_tokens client.expire client.remove_owner client.rotate_secret client.set_token
+    code.reuse consent.give consent.remove device_code.reuse idm.sync invitation.accept invitation.allow invitation.send_again
+    realm.end_tokens refresh.reuse refresh.revoke registration.offer registration.refuse registration.send_again rules.ask_again
+    rules.touch rules.update settings.roll_back settings.update token.revoke user.add_factor user.end_access user.remove_factor
+    user.remove_password user.set_password user.use_recovery_code";
+
+#[derive(Clone, Copy, Debug)]
+struct Change {
+    event: &'static str,
+    request: &'static str,
+    probe: &'static str,
+    listed: &'static str,
+}
+
+fn changes() -> Vec<Change> {
+    let change = |line: &'static str| {
+        let cells: Vec<&str> = line.split('|').map(str::trim).collect();
+        Change { event: cells[0], request: cells[1], probe: cells[2], listed: cells[3] }
+    };
+    CHANGES.trim().lines().map(change).collect()
+}
+
+impl World {
+    /// The id of the entry of a list that contains `text`.
+    async fn find_id(&self, list: &str, text: &str) -> String {
+        let answer = self.get(list).await.json();
+        let mut entries = answer.as_object().unwrap().values().filter_map(Value::as_array).flatten();
+        let id = &entries.find(|entry| entry.to_string().contains(text)).unwrap()["id"];
+        id.to_string().replace('"', "")
+    }
+
+    /// Sends `METHOD PATH [BODY]`. A last segment `~TEXT` stands for an id: see [`Self::find_id`].
+    async fn request(&self, line: &str) -> Answer {
+        let mut words = line.splitn(3, ' ');
+        let (method, path, body) = (words.next().unwrap(), words.next().unwrap(), words.next().unwrap_or_default());
+        let mut path = format!("/v1/realms/vo{}", path.trim_start_matches('.'));
+        if let Some((list, text)) = path.split_once("/~") {
+            path = format!("{list}/{}", self.find_id(list, text).await);
+        }
+        self.call(method, &path, &[], body).await
+    }
+
+    async fn run(&self, lines: &str) {
+        for line in lines.trim().lines() {
+            let answer = self.request(line).await;
+            assert!(answer.status.is_success(), "{line}: {}", answer.text);
+        }
+    }
+
+    async fn has_access(&self, change: &Change) -> bool {
+        let (path, text) = change.probe.split_once(' ').unwrap();
+        let answer = self.request(&format!("GET {path}")).await;
+        let shows = |text| answer.status.is_success() && answer.text.contains(text);
+        text.strip_prefix('!').map_or_else(|| shows(text), |text| !shows(text))
+    }
+
+    /// A node with a copy of this state, whose next transaction has the revision `next`.
+    async fn fork(&self, next: Option<Revision>) -> Self {
+        let revision = self.store.look(|view| Ok(view.revision())).unwrap();
+        let memory = self.store.fork(next.unwrap_or(Revision(revision.0 + 1)));
+        let world = Self::over(&Store::new(Arc::<MemoryStore>::clone(&memory)), memory);
+        assert_eq!(world.post("/v1/cluster/init", "").await.status, 201);
+        world
+    }
+
+    /// Restores this state, with or without the audit events that lead to the `last` one.
+    async fn restore(&self, last: &Self, has_events: bool) -> Self {
+        let new = self.fork(Some(Revision(1 << 44))).await;
+        let run = |past: &View<'_>, last: &View<'_>| {
+            let pruned = ShippedEvent { chain: "vo", body: b"", revision: last.revision(), stamp: last.now() };
+            let withdrawals = if has_events {
+                restore::withdrawals_since(past, last)?
+            } else {
+                restore::withdrawals(past, last, [pruned])?
+            };
+            let restored = Restored {
+                life: 1,
+                point: past.revision(),
+                point_time: past.now(),
+                backup: "backup-1".into(),
+                sessions_go_on: false,
+                left_out: Vec::new(),
+                by: Caller::system(),
+            };
+            let plan = RestorePlan::new(past, last, withdrawals)?;
+            for step in plan.steps(past, last, &restored)? {
+                new.store.run(|tx| step(tx).map(TxDecision::Commit)).unwrap();
+            }
+            Ok(())
+        };
+        self.store.look(|past| Ok(last.store.look(|last| run(past, last)))).unwrap().unwrap();
+        new
+    }
+
+    async fn reverted(&self) -> Vec<Value> {
+        self.get("/v1/cluster/reverted-restrictions").await.json()["restrictions"].as_array().unwrap().clone()
+    }
+
+    /// Fails if the access of a change has returned in this restored state without being listed.
+    async fn assert_repeated_or_listed(&self, change: &Change, context: &str) {
+        let reverted = json!(self.reverted().await).to_string();
+        let is_listed = !change.listed.is_empty() && reverted.contains(change.listed);
+        assert!(is_listed || !self.has_access(change).await, "{context}: {change:?} is not in {reverted}");
+    }
+}
+
+async fn restore_point() -> World {
+    let world = World::with_realm().await;
+    world.run(SETUP).await;
+    world
+}
+
+#[test]
+fn every_event_that_can_narrow_access_is_tested() {
+    let tested: BTreeSet<&str> =
+        changes().iter().map(|change| change.event).chain(IN_THE_DOMAIN.split_whitespace()).collect();
+    let missing: Vec<&str> = restore::restricting_events().filter(|event| !tested.contains(event)).collect();
+    assert_eq!(missing, [""; 0]);
+}
+
+#[tokio::test]
+async fn each_change_that_narrows_access_is_repeated_or_listed() {
+    let past = restore_point().await;
+    for change in changes() {
+        let last = past.fork(None).await;
+        assert!(last.has_access(&change).await, "no access before {change:?}");
+        last.run(change.request).await;
+        assert!(!last.has_access(&change).await, "still access after {change:?}");
+        let events = last.request("GET /audit/search?count=3").await.text;
+        assert!(events.contains(&format!("\"{}\"", change.event)), "{change:?}: {events}");
+
+        let new = past.restore(&last, true).await;
+        new.assert_repeated_or_listed(&change, "alone").await;
+        let reverted = new.reverted().await;
+        assert_eq!(reverted.is_empty(), change.listed.is_empty(), "{change:?}: {reverted:?}");
+    }
+}
+
+#[tokio::test]
+async fn after_any_sequence_of_changes_no_access_returns_unless_it_is_listed() {
+    let (past, all) = (restore_point().await, changes());
+    // No stride divides the number of changes, so it visits all changes in another order. Some then fail, which is a sequence too.
+    for (stride, length, has_events) in
+        [(1, 100, true), (7, 100, false), (11, 30, true), (13, 30, false), (97, 100, true)]
+    {
+        let last = past.fork(None).await;
+        let sequence: Vec<&Change> = (0..all.len().min(length)).map(|place| &all[place * stride % all.len()]).collect();
+        for change in &sequence {
+            last.request(change.request).await;
+        }
+        let new = past.restore(&last, has_events).await;
+        for change in sequence {
+            if !last.has_access(change).await {
+                new.assert_repeated_or_listed(change, &format!("stride {stride}")).await;
+            }
+        }
+    }
+}
+
+#[tokio::test]
+async fn reverted_restrictions_are_listed_in_pages_and_counted_until_they_are_acknowledged() {
+    const LIST: &str = "/v1/cluster/reverted-restrictions";
+    let past = World::with_realm().await;
+    past.run(
+        "POST /users {\"user_name\":\"ann\"}\nPOST /groups {\"full_name\":\"a\"}\nPOST /groups {\"full_name\":\"b\"}",
+    )
+    .await;
+    past.run("PUT /groups/name:a/members/name:ann").await;
+    let last = past.fork(None).await;
+    last.run("DELETE /groups/name:a/members/name:ann\nDELETE /groups/name:b").await;
+    let new = past.restore(&last, true).await;
+
+    let counted = async || new.get("/v1/cluster").await.json()["reverted_restrictions"].clone();
+    assert_eq!(counted().await, 2);
+    let next = new.get(&format!("{LIST}?count=1")).await.json()["next"].as_str().unwrap().to_owned();
+    let second = &new.get(&format!("{LIST}?after={next}")).await.json()["restrictions"][0];
+    assert_eq!([&second["realm"], &second["user_name"], &second["change"]], ["vo", "ann", "removed from a"]);
+    for bad in ["after=x", "after=vo/1/x", "count=0"] {
+        assert_eq!(new.get(&format!("{LIST}?{bad}")).await.status, 400, "{bad}");
+    }
+    for acknowledged in [2, 0] {
+        assert_eq!(new.post(&format!("{LIST}/acknowledge"), "").await.json()["acknowledged"], acknowledged);
+    }
+    assert_eq!(counted().await, 0);
+    assert!(new.request("GET /audit").await.text.contains("\"realm.restore\""));
+}
+
+#[tokio::test]
+async fn a_role_keeps_its_extension_until_an_operator_applies_or_drops_the_earlier_end() {
+    const END: u64 = 1_800_000_001_000;
+    let grants = |end: u64| {
+        format!(
+            "POST /roles {{\"role\":\"auditor\",\"user\":\"ann\",\"ends_ms\":{end}}}\n\
+             POST /application-roles/assignments {{\"role\":\"staff\",\"group\":\"a\",\"ends_ms\":{end}}}"
+        )
+    };
+    let past = World::with_realm().await;
+    past.run(
+        "POST /users {\"user_name\":\"ann\"}\nPOST /groups {\"full_name\":\"a\"}\nPUT /application-roles?role=staff {}",
+    )
+    .await;
+    past.run(&format!("PUT /groups/name:a/members/name:ann\n{}", grants(END))).await;
+    past.run(&format!("POST /roles {{\"role\":\"reader\",\"user\":\"ann\",\"ends_ms\":{END}}}")).await;
+    let last = past.fork(None).await;
+    last.run(&grants(END + 9_000)).await;
+
+    for (decision, keeps_roles) in [("apply", false), ("drop", true)] {
+        let new = past.restore(&last, true).await;
+        new.store.set_now(raft_store_core::Timestamp(END + 1));
+        let access = async || {
+            let text = new.request("GET /reports/access?user=ann").await.text;
+            ["auditor", "staff", "reader"].map(|role| text.contains(&format!("\"{role}\"")))
+        };
+        assert_eq!(access().await, [true, true, false], "only what was extended outlasts its end");
+        let first = new.request("GET /held-end-dates?count=1").await.json();
+        let second =
+            new.request(&format!("GET /held-end-dates?after={}", first["next"].as_str().unwrap())).await.json();
+        let (first, second) = (&first["held"][0], &second["held"][0]);
+        assert_eq!(
+            [&first["user_name"], &first["role"], &second["group_name"], &second["role"]],
+            ["ann", "auditor", "a", "staff"]
+        );
+        assert_eq!([&first["end_ms"], &first["extended_ms"]], [END, END + 9_000]);
+        assert_eq!(new.request("GET /held-end-dates?after=role-zz").await.status, 400);
+
+        new.run(&format!("POST /held-end-dates/{decision}")).await;
+        assert_eq!(access().await, [keeps_roles, keeps_roles, false], "{decision}");
+        assert_eq!(new.get("/v1/cluster").await.json()["held_end_dates"], 0);
+    }
+}

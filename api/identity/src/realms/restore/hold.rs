@@ -1,0 +1,121 @@
+//! Deadlines that must not act on changes which the restore has lost, such as an extension or the answers of a review.
+
+use raft_store_core::{Abort, Read as _, Table as _};
+
+use super::diff::for_each_change;
+use super::end_dates::{EndDate, EndDates, hold_end_dates};
+use super::latest::put_steps;
+use super::lifecycle::RestoreStep;
+use super::restriction::{Comparison, Narrowing, Restriction};
+use super::role_ends;
+use crate::client::registration::{IDLE_MS, Registration, Registrations};
+use crate::group::Memberships;
+use crate::review::{Review, Reviews};
+use crate::user::{self, Users};
+
+/// How the deadlines of a table are held.
+#[derive(Clone, Copy)]
+pub(crate) struct HoldRule {
+    /// Explains it to the operator, after the number of records.
+    pub(super) text: &'static str,
+    pub(super) plan: fn(&Comparison<'_>) -> Result<Holds, Abort>,
+}
+
+/// The deadlines of one table that are to be held.
+#[derive(Default)]
+pub(super) struct Holds {
+    pub(super) count: usize,
+    pub(super) steps: Vec<RestoreStep<'static>>,
+    /// Access that had expired in the last state, and that holding its deadline gives back.
+    pub(super) revived: Vec<Restriction>,
+}
+
+pub(crate) const ACCOUNTS: HoldRule = HoldRule {
+    text: "end dates of accounts do not apply until you decide (woadctl user held-end-dates)",
+    plan: |states| end_dates(states, EndDates::of_accounts(states.past)),
+};
+
+pub(crate) const MEMBERSHIPS: HoldRule = HoldRule {
+    text: "end dates of memberships do not apply until you decide (woadctl user held-end-dates)",
+    plan: |states| end_dates(states, EndDates::of_memberships(states.past)),
+};
+
+pub(crate) const ROLES: HoldRule = HoldRule {
+    text: "roles keep the later end date that they were given since, until you decide (woadctl user held-end-dates)",
+    plan: role_ends::extended_roles,
+};
+
+pub(crate) const APP_ROLES: HoldRule = HoldRule {
+    text: "application roles keep the later end date that they were given since, until you decide (woadctl user \
+           held-end-dates)",
+    plan: role_ends::extended_app_roles,
+};
+
+pub(crate) const REVIEWS: HoldRule = HoldRule {
+    text: "access reviews revoke nothing at their end until an administrator approves (woadctl review list)",
+    plan: reviews,
+};
+
+pub(crate) const REGISTRATIONS: HoldRule =
+    HoldRule { text: "self-registered clients that were used since are not removed as unused", plan: registrations };
+
+pub(crate) const MESSAGES: &str = "emails and logouts that were waiting are in doubt (woadctl mail list)";
+pub(crate) const SUBSCRIPTIONS: &str = "event subscriptions are off until woadctl receiver on; SCIM targets then \
+                                        deactivate the users who were created since";
+pub(crate) const ENDINGS: &str = "notice periods before a suspension or removal start again";
+pub(crate) const LAST_USES: &str = "the time for which an account or client is unused counts from the restore";
+
+fn end_dates(states: &Comparison<'_>, mut dates: EndDates<'_>) -> Result<Holds, Abort> {
+    let mut holds = Holds::default();
+    while let Some(step) = dates.next_step()? {
+        for date in &step {
+            holds.revived.extend(expired_since(states, date)?);
+        }
+        holds.count += step.len();
+        holds.steps.push(Box::new(move |tx| hold_end_dates(tx, &step).map(drop)));
+    }
+    Ok(holds)
+}
+
+/// Reports an end date that had taken effect in the last state.
+fn expired_since(states: &Comparison<'_>, date: &EndDate) -> Result<Option<Restriction>, Abort> {
+    let (last, now) = (states.last, states.last.now().0);
+    match date {
+        EndDate::Account { user: (realm, id), end_ms, .. } if *end_ms <= now => {
+            let has_expired =
+                user::get(last, realm, *id)?.is_some_and(|user| (*end_ms..=now).contains(&user.row.end_time_ms));
+            let narrowing = Narrowing::of_user(*id, "the account expired");
+            if has_expired { states.restriction(Some(realm), Users::NAME, narrowing) } else { Ok(None) }
+        }
+        EndDate::Membership(stored) if stored.row.ends_ms <= now && last.get::<Memberships>(&stored.key)?.is_none() => {
+            let (realm, id, group) = &stored.key;
+            let change = format!("the membership in {} expired", states.group_name(realm, *group)?);
+            states.restriction(Some(realm), Memberships::NAME, Narrowing::of_user(*id, change))
+        }
+        _ => Ok(None),
+    }
+}
+
+fn reviews(states: &Comparison<'_>) -> Result<Holds, Abort> {
+    let all = states.past.scan::<Reviews>(&(), None, usize::MAX)?.into_iter();
+    let pending = all.filter(|review| review.row.closed_ms == 0 && review.row.withdraws_unanswered);
+    let held: Vec<_> =
+        pending.map(|review| (review.key, Review { restored: true, approved: false, ..review.row })).collect();
+    Ok(Holds { count: held.len(), steps: put_steps::<Reviews>(&held), revived: Vec::new() })
+}
+
+fn registrations(states: &Comparison<'_>) -> Result<Holds, Abort> {
+    let mut postponed = Vec::new();
+    for_each_change::<Registrations>(states.past, states.last, |change| {
+        if let (Some(before), Some(after)) = (change.before, change.after)
+            && before.ends_ms != 0
+            && (after.ends_ms == 0 || after.ends_ms > before.ends_ms)
+        {
+            // No end means that an owner keeps the client, who may be gone after the restore. Its next use decides again.
+            let ends_ms = if after.ends_ms == 0 { states.last.now().plus_ms(IDLE_MS).0 } else { after.ends_ms };
+            postponed.push((change.key, Registration { ends_ms: ends_ms.max(before.ends_ms), ..before }));
+        }
+        Ok(())
+    })?;
+    Ok(Holds { count: postponed.len(), steps: put_steps::<Registrations>(&postponed), revived: Vec::new() })
+}

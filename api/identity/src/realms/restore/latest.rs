@@ -1,0 +1,109 @@
+//! Records that a restore takes from the last state, because other systems or users already rely on them.
+
+use std::collections::BTreeSet;
+
+use raft_store_core::{Abort, Chain, Key as _, Read as _, Table, View};
+
+use super::diff::{for_each_change, realm_of};
+use super::lifecycle::RestoreStep;
+use super::refresh_tokens::{UsedFamilies, take_refresh_families};
+use super::retention::keep_audit_events;
+use super::signing_keys::{take_signing_keys, take_vo_signers};
+use crate::ids::RealmId;
+use crate::receiver::{self, Receivers, SentPeople};
+use crate::{erasure, realm, user};
+
+/// Records that one transaction writes. Each is a few of the mutations that a transaction may hold.
+const STEP: usize = 50;
+
+type Steps<'a> = Result<Vec<RestoreStep<'a>>, Abort>;
+
+fn realm_ids(past: &View<'_>) -> Result<BTreeSet<RealmId>, Abort> {
+    Ok(realm::list(past)?.into_iter().map(|realm| realm.key).collect())
+}
+
+/// The steps that write these records.
+pub(super) fn put_steps<T: Table>(records: &[(T::Key, T::Row)]) -> Vec<RestoreStep<'static>> {
+    let step = |records: &[(T::Key, T::Row)]| -> RestoreStep<'static> {
+        let records = records.to_vec();
+        Box::new(move |tx| {
+            for (key, row) in &records {
+                tx.put::<T>(key.clone(), row.clone())?.map_err(|_| Abort::corrupt(T::NAME))?;
+            }
+            Ok(())
+        })
+    };
+    records.chunks(STEP).map(step).collect()
+}
+
+/// Copies the records that were written after the restore point, in the realms that exist at that point.
+pub(super) fn records<'a, T: Table>(past: &View<'_>, last: &'a View<'a>) -> Steps<'a> {
+    let (realms, mut records) = (realm_ids(past)?, Vec::new());
+    for_each_change::<T>(past, last, |change| {
+        if realm_of(&change.key.to_bytes()).is_some_and(|realm| realms.contains(&realm)) {
+            records.extend(change.after.map(|row| (change.key, row)));
+        }
+        Ok(())
+    })?;
+    Ok(put_steps::<T>(&records))
+}
+
+/// Copies the list of accounts at each SCIM target, and marks those of users who were created after the restore point.
+pub(crate) fn sent_people<'a>(past: &View<'_>, last: &'a View<'a>) -> Steps<'a> {
+    let mut ledgers = BTreeSet::new();
+    for target in past.scan::<Receivers>(&(), None, usize::MAX)? {
+        // The ids that another server has assigned would name the wrong accounts at this one.
+        if last.get::<Receivers>(&target.key)?.is_none_or(|newest| newest.row.url == target.row.url) {
+            ledgers.insert((target.key.0.clone(), receiver::ledger(&target)));
+        }
+    }
+    let mut records = Vec::new();
+    for_each_change::<SentPeople>(past, last, |change| {
+        let (realm, ledger, id) = &change.key;
+        if let Some(mut row) = change.after.filter(|_| ledgers.contains(&(realm.clone(), ledger.clone()))) {
+            row.lost_in_restore |= user::get(past, realm, *id)?.is_none() && user::get(last, realm, *id)?.is_some();
+            records.push((change.key, row));
+        }
+        Ok(())
+    })?;
+    Ok(put_steps::<SentPeople>(&records))
+}
+
+/// See [`take_signing_keys`].
+pub(crate) fn signing_keys<'a>(past: &View<'_>, last: &'a View<'a>) -> Steps<'a> {
+    let step = |realm| -> RestoreStep<'a> { Box::new(move |tx| take_signing_keys(tx, last, &realm).map(drop)) };
+    Ok(realm_ids(past)?.into_iter().map(step).collect())
+}
+
+/// See [`take_vo_signers`].
+pub(crate) fn vo_signers<'a>(past: &View<'_>, last: &'a View<'a>) -> Steps<'a> {
+    let step = |realm| -> RestoreStep<'a> { Box::new(move |tx| take_vo_signers(tx, last, &realm)) };
+    Ok(realm_ids(past)?.into_iter().map(step).collect())
+}
+
+/// See [`keep_audit_events`].
+pub(crate) fn retentions<'a>(past: &View<'_>, last: &'a View<'a>) -> Steps<'a> {
+    let step = |chain| -> RestoreStep<'a> { Box::new(move |tx| keep_audit_events(tx, last, &chain).map(drop)) };
+    let realms = realm_ids(past)?.into_iter().map(|realm| Chain::Realm(realm.to_string()));
+    Ok([Chain::Cluster].into_iter().chain(realms).map(step).collect())
+}
+
+/// See [`take_refresh_families`].
+pub(crate) fn refresh_families<'a>(past: &View<'_>, last: &'a View<'a>) -> Steps<'a> {
+    let (mut families, mut steps) = (UsedFamilies::new(past, last), Vec::<RestoreStep<'a>>::new());
+    while let Some(keys) = families.next_step()? {
+        steps.push(Box::new(move |tx| take_refresh_families(tx, last, &keys).map(drop)));
+    }
+    Ok(steps)
+}
+
+/// Erases again the users who were erased after the restore point.
+pub(crate) fn erasures<'a>(past: &View<'_>, last: &'a View<'a>) -> Steps<'a> {
+    let mut steps = Vec::<RestoreStep<'a>>::new();
+    for realm in realm_ids(past)? {
+        for erased in erasure::erased_since(past, last, &realm)? {
+            steps.push(Box::new(move |tx| erasure::erase_again(tx, &erased)));
+        }
+    }
+    Ok(steps)
+}

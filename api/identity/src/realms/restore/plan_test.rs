@@ -1,0 +1,217 @@
+//! What the declarations of the tables add to a restore: records from the last state, held deadlines and listed restrictions.
+
+use raft_store_core::{Read as _, Table, Tx};
+
+use super::testing::{end_at, found, plan, point, restore, sync, world};
+use super::*;
+use crate::authorize::testing::ANNA;
+use crate::client::registration::{self, ClientOwner, ClientOwners, Registration, Registrations};
+use crate::consent::{Approval, Consent, Consents};
+use crate::idm::{InstituteRecord, Institutes};
+use crate::ids::{InvitationId, ManagerId, RealmId, RequestId};
+use crate::invitation::{Invitation, Invitations};
+use crate::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
+use crate::rules::{UsageRule, UsageRules};
+use crate::session::testing::person;
+use crate::settings::{self, BackupSchedule};
+use crate::testing::{START, World, id, root, vo};
+use crate::user::{self, User, Users};
+use crate::{federation, saml};
+
+fn put<T: Table>(world: &World, key: &T::Key, row: &T::Row) {
+    world.commit(|tx| tx.put::<T>(key.clone(), row.clone()).unwrap().unwrap());
+}
+
+fn get<T: Table>(world: &World, key: &T::Key) -> Option<T::Row> {
+    world.store.look(|view| view.get::<T>(key)).unwrap().map(|stored| stored.row)
+}
+
+fn with_anna() -> World {
+    let world = world();
+    person(&world, ANNA, "anna", None);
+    world
+}
+
+fn listed(past: &World, last: &World) -> Vec<String> {
+    plan(past, last, found(past, last)).reverted.into_iter().map(|one| one.change).collect()
+}
+
+/// What is listed when a record changes after the restore point; `None`: it is deleted.
+fn listed_for<T: Table>(key: &T::Key, before: &T::Row, after: Option<&T::Row>) -> Vec<String> {
+    let last = with_anna();
+    put::<T>(&last, key, before);
+    let past = point(&last);
+    match after {
+        Some(after) => put::<T>(&last, key, after),
+        None => last.commit(|tx| assert!(tx.delete::<T>(key).unwrap())),
+    }
+    listed(&past, &last)
+}
+
+#[test]
+fn keys_that_partners_hold_come_from_the_last_state() {
+    let last = world();
+    let past = point(&last);
+    let later = RealmId::parse("later").unwrap();
+    let keep = |tx: &mut Tx<'_>, realm: &RealmId| {
+        let _ = saml::keep_key(tx, realm, "key").unwrap();
+        let _ = federation::keep_key(tx, realm, b"key").unwrap();
+    };
+    last.commit(|tx| [vo(), later.clone()].iter().for_each(|realm| keep(tx, realm)));
+    let new = restore(&past, &last, found(&past, &last));
+    let keys =
+        |world: &World, realm| (get::<saml::SamlKeys>(world, realm), get::<federation::FederationKeys>(world, realm));
+    let realm = vo();
+    assert!(
+        keys(&new, &realm) == keys(&last, &realm) && keys(&new, &realm).0.is_some() && keys(&new, &realm).1.is_some()
+    );
+    assert!(keys(&new, &later) == (None, None), "the realm does not exist at the restore point");
+}
+
+#[test]
+fn a_self_registered_client_that_was_used_since_is_not_removed_as_unused() {
+    let (last, key) = (world(), (vo(), id("robot")));
+    put::<Registrations>(&last, &key, &Registration { registered_by: Vec::new(), ends_ms: START.0 + 1000 });
+    let past = point(&last);
+    let realm = last.realm();
+    last.commit(|tx| assert!(registration::note_use(tx, &realm, &key.1).unwrap()));
+    let new = restore(&past, &last, found(&past, &last));
+    new.pass(2);
+    assert_eq!(new.store.look(registration::due).unwrap(), []);
+}
+
+#[test]
+fn an_account_that_expired_since_is_listed_because_its_end_date_is_held() {
+    let last = with_anna();
+    end_at(&last, ANNA, Some(START.0 + 1000), &root());
+    let past = point(&last);
+    assert_eq!(listed(&past, &last), [""; 0]);
+    last.pass(2);
+    assert_eq!(listed(&past, &last), ["the account expired"]);
+}
+
+#[test]
+fn a_revocation_whose_author_is_left_out_is_listed_once() {
+    let last = with_anna();
+    let past = point(&last);
+    last.decided(|tx| user::set_status(tx, &vo(), ANNA, false, &sync())).unwrap();
+    assert_eq!(listed(&past, &last), [""; 0]);
+    let mut withdrawals = found(&past, &last);
+    withdrawals.without_author("sync").unwrap();
+    let reverted = plan(&past, &last, withdrawals).reverted;
+    assert_eq!(reverted.len(), 1, "{reverted:?}");
+    assert_eq!(
+        (&*reverted[0].change, &reverted[0].user),
+        ("not repeated: suspension", &Some((ANNA, "anna".to_owned())))
+    );
+}
+
+#[test]
+fn a_removed_owner_and_the_link_of_a_used_or_resent_invitation_do_not_return() {
+    let (last, owner) = (with_anna(), (vo(), id("robot"), ANNA));
+    let [used, resent, open] = [1, 2, 3].map(|number| (vo(), InvitationId([number; 16])));
+    let invitation = |token: u8| Invitation { token: vec![token; 32], ends_ms: u64::MAX, ..Invitation::default() };
+    for (key, token) in [(&used, 1), (&resent, 2), (&open, 3)] {
+        put::<Invitations>(&last, key, &invitation(token));
+    }
+    put::<ClientOwners>(&last, &owner, &ClientOwner::default());
+    let past = point(&last);
+    last.decided(|tx| registration::remove_owner(tx, &vo(), &owner.1, ANNA, &root())).unwrap();
+    last.commit(|tx| assert!(tx.delete::<Invitations>(&used).unwrap()));
+    put::<Invitations>(&last, &resent, &invitation(4));
+
+    let new = restore(&past, &last, found(&past, &last));
+    assert!(get::<ClientOwners>(&new, &owner).is_none());
+    assert_eq!([used, resent, open].map(|key| get::<Invitations>(&new, &key).is_some()), [false, false, true]);
+    let again = restore(&past, &new, found(&past, &new));
+    assert!(get::<ClientOwners>(&again, &owner).is_none(), "a later restore of the same state knows it too");
+}
+
+#[test]
+fn restrictions_by_users_and_jobs_are_listed() {
+    let consent = |scope: &str| Consent {
+        approvals: vec![Approval { scope: scope.into(), ..Approval::default() }],
+        exchange: None,
+    };
+    let key = (vo(), ANNA, id("robot"));
+    assert_eq!(listed_for::<Consents>(&key, &consent("openid"), Some(&consent("openid email"))), [""; 0]);
+    let fewer = listed_for::<Consents>(&key, &consent("openid email"), Some(&consent("openid")));
+    assert_eq!(fewer, ["the consent to client robot covers fewer scopes"]);
+
+    let robot = get::<crate::client::Clients>(&world(), &(vo(), id("robot"))).unwrap();
+    assert_eq!(listed_for::<crate::client::Clients>(&(vo(), id("robot")), &robot, None), ["client robot: removed"]);
+
+    let idp = InstituteRecord { entity_id: "urn:idp".into(), ..InstituteRecord::default() };
+    let key = (vo(), ManagerId::parse("edugain").unwrap(), [0; 32], [0; 32]);
+    assert_eq!(
+        listed_for::<Institutes>(&key, &idp, None),
+        ["SAML identity provider urn:idp: removed from the metadata"]
+    );
+
+    let request = |status: RequestStatus, link: u8| RegistrationRequest {
+        status: status.stored().into(),
+        link: vec![link; 32],
+        ends_ms: u64::MAX,
+        ..RegistrationRequest::default()
+    };
+    for (after, text) in
+        [(request(RequestStatus::Refused, 1), "rejected"), (request(RequestStatus::New, 2), "was replaced")]
+    {
+        let key = (vo(), RequestId([1; 16]));
+        assert!(
+            listed_for::<RegistrationRequests>(&key, &request(RequestStatus::New, 1), Some(&after))[0].ends_with(text)
+        );
+    }
+
+    let policy = |text: &str| UsageRule { text: text.into(), ..UsageRule::default() };
+    assert_eq!(
+        listed_for::<UsageRules>(&vo(), &policy("old"), Some(&policy("new"))),
+        ["acceptable use policy: changed"]
+    );
+    let anna = get::<Users>(&with_anna(), &(vo(), ANNA)).unwrap();
+    let asked = listed_for::<Users>(&(vo(), ANNA), &User { aup_signed_ms: START.0, ..anna.clone() }, Some(&anna));
+    assert_eq!(asked, ["asked to sign the acceptable use policy again"]);
+}
+
+#[test]
+fn an_earlier_place_for_backups_is_listed() {
+    let last = world();
+    let set = |to: &str| {
+        let schedule = BackupSchedule { to: to.into(), ..BackupSchedule::with_defaults() };
+        last.decided(|tx| settings::update(tx, |all| all.backup = Some(schedule.clone()), None, &root())).unwrap();
+    };
+    set("/srv/old");
+    let past = point(&last);
+    set("/srv/new");
+    assert_eq!(listed(&past, &last), ["backup.to was changed"]);
+}
+
+#[test]
+fn bytes_of_each_record() {
+    use prost::Message as _;
+    use raft_store_core::Key as _;
+
+    use crate::golden::{compare, hex};
+    let review =
+        crate::review::Review { cancelled: true, restored: true, held: 1, approved: true, ..Default::default() };
+    let roles = [
+        AnyRole::Administrative(crate::role::Role::Reader),
+        AnyRole::Application(crate::app_role::RoleName::stored("a", "b")),
+    ];
+    let records = [
+        ("held end of a role", HeldRoleEnd { end_ms: 1, held_ms: 2, extended_ms: 3 }.encode_to_vec()),
+        ("administrative role in its key", roles[0].to_bytes()),
+        ("application role in its key", roles[1].to_bytes()),
+        (
+            "reverted restriction",
+            RevertedRestriction { table: "t".into(), user: vec![1], change: "c".into() }.encode_to_vec(),
+        ),
+        ("fields of a review", review.encode_to_vec()),
+        (
+            "fields of a sent person",
+            crate::receiver::SentPerson { lost_in_restore: true, ..Default::default() }.encode_to_vec(),
+        ),
+    ];
+    let lines = records.iter().fold(String::new(), |text, (name, bytes)| text + &format!("{name}: {}\n", hex(bytes)));
+    compare("records-restore-level-4.txt", &lines);
+}

@@ -1,0 +1,98 @@
+//! The context in which records of the two states are compared.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use raft_store_core::{Abort, View};
+
+use super::denials::Denials;
+use super::{Narrowing, Restriction};
+use crate::ids::{ClientId, GroupId, RealmId, UserId};
+use crate::restore::kind::Kind;
+use crate::restore::withdrawal::{Object, Withdrawals};
+use crate::{client, erasure, group, realm, text, user};
+
+/// Characters of the description of a change.
+const MAX_CHANGE: usize = 500;
+
+/// The state at the restore point, the last state, and the revocations that are reported elsewhere.
+pub(crate) struct Comparison<'a> {
+    pub(in crate::realms::restore) past: &'a View<'a>,
+    pub(in crate::realms::restore) last: &'a View<'a>,
+    /// Revocations that are repeated, or listed as left out.
+    withdrawn: BTreeSet<(Kind, &'a str, &'a Object)>,
+    /// The memberships among them.
+    left_groups: BTreeSet<(&'a str, UserId, GroupId)>,
+    /// For each realm that exists at the restore point.
+    denials: BTreeMap<RealmId, Denials>,
+}
+
+impl<'a> Comparison<'a> {
+    pub(in crate::realms::restore) fn new(
+        past: &'a View<'a>,
+        last: &'a View<'a>,
+        withdrawals: &'a Withdrawals,
+    ) -> Result<Self, Abort> {
+        let (mut withdrawn, mut left_groups) = (BTreeSet::new(), BTreeSet::new());
+        for one in withdrawals.iter().chain(withdrawals.left_out()) {
+            withdrawn.insert((one.kind, &*one.realm, &one.object));
+            if let Object::Member(of) = &one.object {
+                left_groups.extend(of.1.iter().map(|group| (&*one.realm, of.0, *group)));
+            }
+        }
+        let denials = realm::list(past)?.into_iter().map(|realm| Ok((realm.key.clone(), Denials::of(past, &realm)?)));
+        Ok(Self { past, last, withdrawn, left_groups, denials: denials.collect::<Result<_, Abort>>()? })
+    }
+
+    /// Whether this revocation is repeated, or listed as left out.
+    pub(super) fn is_withdrawn(&self, kind: Kind, realm: &RealmId, object: &Object) -> bool {
+        self.withdrawn.contains(&(kind, realm.as_str(), object))
+    }
+
+    /// The same for the removal of a user from a group.
+    pub(super) fn has_left(&self, realm: &RealmId, user: UserId, group: GroupId) -> bool {
+        self.left_groups.contains(&(realm.as_str(), user, group))
+    }
+
+    pub(super) fn denials(&self, realm: &RealmId) -> Option<&Denials> {
+        self.denials.get(realm)
+    }
+
+    /// Whether a user exists in both states. One who was deleted comes back suspended, so their records give no access.
+    pub(super) fn has_user(&self, realm: &RealmId, id: UserId) -> Result<bool, Abort> {
+        Ok(user::get(self.past, realm, id)?.is_some() && user::get(self.last, realm, id)?.is_some())
+    }
+
+    /// The same for a client.
+    pub(super) fn has_client(&self, realm: &RealmId, id: &ClientId) -> Result<bool, Abort> {
+        Ok(client::get(self.past, realm, id)?.is_some() && client::get(self.last, realm, id)?.is_some())
+    }
+
+    /// The same for a group. Its deletion is listed once, not for each member.
+    pub(super) fn has_group(&self, realm: &RealmId, id: GroupId) -> Result<bool, Abort> {
+        Ok(group::get(self.past, realm, id)?.is_some() && group::get(self.last, realm, id)?.is_some())
+    }
+
+    /// The full name of a group at the restore point, or else its id.
+    pub(in crate::realms::restore) fn group_name(&self, realm: &RealmId, id: GroupId) -> Result<String, Abort> {
+        Ok(group::full_name(self.past, realm, id)?.unwrap_or_else(|| id.to_string()))
+    }
+
+    /// Completes a finding. `None` if its realm does not exist at the restore point, or its user is erased again.
+    pub(in crate::realms::restore) fn restriction(
+        &self,
+        realm: Option<&RealmId>,
+        table: &'static str,
+        Narrowing { user, change }: Narrowing,
+    ) -> Result<Option<Restriction>, Abort> {
+        let user = match (realm, user) {
+            (Some(realm), _) if !self.denials.contains_key(realm) => return Ok(None),
+            (Some(realm), Some(id)) => match user::get(self.past, realm, id)? {
+                Some(user) if !erasure::is_erased(self.last, realm, id)? => Some((id, user.row.user_name)),
+                _ => return Ok(None),
+            },
+            _ => None,
+        };
+        let realm = realm.map(ToString::to_string).unwrap_or_default();
+        Ok(Some(Restriction { realm, table, user, change: text::one_line(&change, MAX_CHANGE) }))
+    }
+}

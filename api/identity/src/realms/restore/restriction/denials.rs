@@ -1,0 +1,52 @@
+//! Groups and roles whose holders lose access, so that joining or getting one is a restriction.
+
+use std::collections::BTreeSet;
+
+use raft_store_core::{Abort, Read as _, Stored, View};
+
+use crate::ids::GroupId;
+use crate::policy::{RealmPolicies, Rule};
+use crate::policy_set::{PolicyFiles, PolicySets, PolicyVersions};
+use crate::realm::Realms;
+
+/// A Cedar file without any of these can only permit more when a user joins a group or gets a role.
+const NEGATIONS: [&str; 5] = ["forbid", "unless", "!", "false", "else"];
+
+/// The denials of one realm at the restore point.
+pub(super) struct Denials {
+    /// Groups that a denying scope policy or the MFA requirement names.
+    groups: BTreeSet<GroupId>,
+    /// The Cedar policies in force that contain a negation. This crate does not parse Cedar, so it may report too much.
+    cedar: Vec<String>,
+}
+
+impl Denials {
+    pub(super) fn of(view: &View<'_>, realm: &Stored<Realms>) -> Result<Self, Abort> {
+        let with_mfa = realm.row.second_factor_groups().find(view, &realm.key)?.0;
+        let mut groups: BTreeSet<GroupId> = with_mfa.iter().map(|group| group.key.1).collect();
+        let denying =
+            view.all::<RealmPolicies>(&realm.key)?.into_iter().filter(|one| one.row.rule == Rule::Deny.stored());
+        groups.extend(denying.filter_map(|policy| policy.row.group.try_into().ok()).map(GroupId));
+        let mut cedar = Vec::new();
+        for Stored { key: (realm, client), row, .. } in view.scan::<PolicySets>(&realm.key, None, usize::MAX)? {
+            let version = view.get::<PolicyVersions>(&(realm.clone(), client.clone(), row.version))?;
+            for (name, written) in version.into_iter().flat_map(|version| version.row.files) {
+                if name.ends_with(".cedar") {
+                    let file = view.get::<PolicyFiles>(&(realm.clone(), client.clone(), name, written))?;
+                    cedar.extend(file.map(|file| file.row.text));
+                }
+            }
+        }
+        cedar.retain(|text| NEGATIONS.iter().any(|word| text.contains(word)));
+        Ok(Self { groups, cedar })
+    }
+
+    pub(super) fn has_group(&self, id: GroupId) -> bool {
+        self.groups.contains(&id)
+    }
+
+    /// Whether a Cedar policy that can deny mentions this group or role name.
+    pub(super) fn mentions(&self, name: &str) -> bool {
+        self.cedar.iter().any(|text| text.contains(&format!("\"{name}\"")))
+    }
+}

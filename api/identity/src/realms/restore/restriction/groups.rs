@@ -1,0 +1,134 @@
+//! Changes of groups, memberships and application roles that narrow access.
+
+use raft_store_core::{Abort, Read as _};
+
+use super::{Comparison, ComparisonResult, Narrowing, joined, verb};
+use crate::app_role::{Assignments, Catalogues, RoleCatalogues, RoleName, held};
+use crate::group::{Groups, Memberships};
+use crate::ids::{ClientId, GroupId, RealmId};
+use crate::organisation::{Organisation, Organisations};
+use crate::restore::diff::RowChange;
+use crate::restore::kind::Kind;
+use crate::restore::withdrawal::Object;
+use crate::role::Holder;
+
+pub(crate) fn group(states: &Comparison<'_>, change: &RowChange<Groups>) -> ComparisonResult {
+    let what = match (&change.before, &change.after) {
+        (None, _) => None,
+        (Some(_), None) => Some("deleted; it returns with its members, managers and roles".to_owned()),
+        (Some(before), Some(after)) => joined([
+            (before.name != after.name, "renamed"),
+            (before.parent != after.parent, "moved"),
+            (before.labels != after.labels, "labels changed"),
+            (before.attributes != after.attributes, "attributes changed"),
+        ]),
+    };
+    let Some(what) = what else { return Ok(None) };
+    Ok(Some(Narrowing::new(format!("group {}: {what}", states.group_name(&change.key.0, change.key.1)?))))
+}
+
+/// Whether a role, or one that it includes, is named by a policy that can deny.
+fn is_denying_role(states: &Comparison<'_>, realm: &RealmId, role: &RoleName) -> Result<bool, Abort> {
+    let mut catalogues = Catalogues::new(states.past, realm);
+    let (Some(denials), Some(born)) = (states.denials(realm), catalogues.role(role)?.map(|role| role.born)) else {
+        return Ok(false);
+    };
+    Ok(catalogues.expand(role, born, &|_| true)?.iter().any(|role| denials.mentions(role.name())))
+}
+
+fn is_denying_group(states: &Comparison<'_>, realm: &RealmId, id: GroupId) -> Result<bool, Abort> {
+    let Some(denials) = states.denials(realm) else { return Ok(false) };
+    if denials.has_group(id) || denials.mentions(&states.group_name(realm, id)?) {
+        return Ok(true);
+    }
+    for role in held::of_groups(states.past, realm, &[id])? {
+        if is_denying_role(states, realm, &role)? {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Whether a span of time, whose end is zero if it has none, lacks a part of `(starts_ms, ends_ms)` that lies after `now`.
+const fn is_shorter((starts_ms, ends_ms): (u64, u64), (new_start, new_end): (u64, u64), now: u64) -> bool {
+    (new_start > starts_ms && new_start > now) || (new_end != 0 && (ends_ms == 0 || new_end < ends_ms))
+}
+
+pub(crate) fn membership(states: &Comparison<'_>, change: &RowChange<Memberships>) -> ComparisonResult {
+    let ((realm, user, group), now) = (&change.key, states.last.now().0);
+    if !states.has_group(realm, *group)? || !states.has_user(realm, *user)? {
+        return Ok(None);
+    }
+    let name = states.group_name(realm, *group)?;
+    let what = match (&change.before, &change.after) {
+        // An expired membership is reported with the held end dates.
+        (Some(before), None) if !(1..=now).contains(&before.ends_ms) && !states.has_left(realm, *user, *group) => {
+            format!("removed from {name}")
+        }
+        (Some(old), Some(new)) if is_shorter((old.starts_ms, old.ends_ms), (new.starts_ms, new.ends_ms), now) => {
+            format!("the membership in {name} was shortened")
+        }
+        (None, Some(_)) if is_denying_group(states, realm, *group)? => {
+            format!("added to {name}, which a denying policy or the MFA requirement names")
+        }
+        _ => return Ok(None),
+    };
+    Ok(Some(Narrowing::of_user(*user, what)))
+}
+
+pub(crate) fn organisation(states: &Comparison<'_>, change: &RowChange<Organisations>) -> ComparisonResult {
+    let routing = |row: &Organisation| (row.domains.clone(), row.manager.clone());
+    let (before, after) = (change.before.as_ref().map(routing), change.after.as_ref().map(routing));
+    let Some(verb) = verb(before.as_ref(), after.as_ref()).filter(|_| before.is_some()) else { return Ok(None) };
+    Ok(Some(Narrowing::new(format!("organisation {}: {verb}", states.group_name(&change.key.0, change.key.1)?))))
+}
+
+/// Revoked roles and earlier end dates are repeated. This finds a later start, and a new role that denies.
+pub(crate) fn assignment(states: &Comparison<'_>, change: &RowChange<Assignments>) -> ComparisonResult {
+    let ((realm, holder, role), now) = (&change.key, states.last.now().0);
+    let what = match (&change.before, &change.after) {
+        (Some(before), Some(after)) if is_shorter((before.starts_ms, 0), (after.starts_ms, 0), now) => {
+            format!("the role {role} starts later")
+        }
+        (None, Some(_)) if is_denying_role(states, realm, role)? => {
+            format!("granted {role}, which a denying policy names")
+        }
+        _ => return Ok(None),
+    };
+    Ok(match *holder {
+        Holder::Person(id) => Some(Narrowing::of_user(id, what)),
+        Holder::Group(id) if states.has_group(realm, id)? => {
+            Some(Narrowing::new(format!("group {}: {what}", states.group_name(realm, id)?)))
+        }
+        Holder::Group(_) => None,
+    })
+}
+
+/// Deleted roles and removed includes are repeated. This finds the other changes of role definitions.
+pub(crate) fn catalogue(states: &Comparison<'_>, change: &RowChange<RoleCatalogues>) -> ComparisonResult {
+    let (realm, application) = &change.key;
+    let Some(before) = &change.before else { return Ok(None) };
+    if let Ok(client) = ClientId::parse(application)
+        && !states.has_client(realm, &client)?
+    {
+        return Ok(None);
+    }
+    let mut parts = Vec::new();
+    for (name, old) in &before.roles {
+        let role = RoleName::stored(application, name);
+        let Some(new) =
+            change.after.as_ref().and_then(|after| after.roles.get(name)).filter(|new| new.born == old.born)
+        else {
+            let object = Object::RoleDefinition(Box::new(role.clone()));
+            parts.push((!states.is_withdrawn(Kind::AppRoleDeletion, realm, &object), format!("{role} was deleted")));
+            continue;
+        };
+        parts.push((new.needs_approval && !old.needs_approval, format!("{role} needs approval")));
+        let added = new.includes.keys().filter(|name| !old.includes.contains_key(*name));
+        for included in added.filter_map(|name| RoleName::parse(name).ok()) {
+            let denies = is_denying_role(states, realm, &included)?;
+            parts.push((denies, format!("{role} includes {included}, which a denying policy names")));
+        }
+    }
+    Ok(joined(parts).map(Narrowing::new))
+}

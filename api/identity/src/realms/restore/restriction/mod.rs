@@ -1,0 +1,105 @@
+//! Changes after the restore point that narrowed access, and that a restore reverts.
+//!
+//! They are found by comparing the two states, so they do not depend on audit events. Where the effect of a change is not
+//! known, it is listed.
+
+pub(crate) mod clients;
+mod comparison;
+mod denials;
+pub(crate) mod groups;
+pub(crate) mod policies;
+pub(crate) mod realms;
+mod record;
+pub(crate) mod users;
+
+use raft_store_core::Abort;
+
+pub(crate) use comparison::Comparison;
+pub(super) use record::store_steps;
+pub use record::{
+    NamedRestriction, RevertedKey, RevertedRestriction, RevertedRestrictions, acknowledge_reverted, count_reverted,
+    list_reverted,
+};
+
+use super::withdrawal::{Object, Withdrawals};
+use crate::ids::{RealmId, UserId};
+use crate::role::Holder;
+
+/// The heading of revocations that `--leave-out` has excluded, in place of a table's name.
+const LEFT_OUT: &str = "left out";
+
+/// A change that narrowed access and is reverted.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Restriction {
+    /// The realm's id; empty for the cluster.
+    pub realm: String,
+    /// The name of the table that was changed.
+    pub table: &'static str,
+    /// The user whose access was narrowed, and their user name. Only the id is stored.
+    pub user: Option<(UserId, String)>,
+    /// The change, as one line without personal data.
+    pub change: String,
+}
+
+/// The result of comparing one record.
+pub(crate) struct Narrowing {
+    user: Option<UserId>,
+    change: String,
+}
+
+impl Narrowing {
+    pub(super) fn new(change: impl Into<String>) -> Self {
+        Self { user: None, change: change.into() }
+    }
+
+    pub(super) fn of_user(user: UserId, change: impl Into<String>) -> Self {
+        Self { user: Some(user), change: change.into() }
+    }
+}
+
+/// What a [`Comparator`](super::lifecycle::Comparator) returns.
+type ComparisonResult = Result<Option<Narrowing>, Abort>;
+
+/// Joins the texts whose condition holds; `None` if none does.
+fn joined<T: AsRef<str>>(parts: impl IntoIterator<Item = (bool, T)>) -> Option<String> {
+    let parts: Vec<T> = parts.into_iter().filter_map(|(holds, text)| holds.then_some(text)).collect();
+    (!parts.is_empty()).then(|| parts.iter().map(AsRef::as_ref).collect::<Vec<_>>().join("; "))
+}
+
+/// `created`, `changed` or `deleted`; `None` if the record is the same in both states.
+fn verb<R: PartialEq>(before: Option<&R>, after: Option<&R>) -> Option<&'static str> {
+    match (before, after) {
+        _ if before == after => None,
+        (None, _) => Some("created"),
+        (_, None) => Some("deleted"),
+        _ => Some("changed"),
+    }
+}
+
+/// The revocations that are not repeated because their author was left out.
+pub(super) fn left_out(states: &Comparison<'_>, withdrawals: &Withdrawals) -> Result<Vec<Restriction>, Abort> {
+    let mut found = Vec::new();
+    for withdrawal in withdrawals.left_out() {
+        let (realm, kind) = (RealmId::parse(&withdrawal.realm).ok(), withdrawal.kind.name());
+        let of_holder = |holder: Holder, role: String| match holder {
+            Holder::Person(id) => Narrowing::of_user(id, format!("{kind} {role}")),
+            Holder::Group(id) => Narrowing::new(format!("{kind} {role} of group {id}")),
+        };
+        let narrowing = match &withdrawal.object {
+            Object::User(id) => Narrowing::of_user(*id, kind),
+            Object::Approval(of) | Object::Owner(of) => Narrowing::of_user(of.0, format!("{kind} {}", of.1)),
+            Object::Role(of) => of_holder(of.0, of.1.to_string()),
+            Object::AppRole(of) => of_holder(of.0, of.1.to_string()),
+            Object::Member(of) => {
+                let names =
+                    realm.iter().flat_map(|realm| of.1.iter().map(move |group| states.group_name(realm, *group)));
+                Narrowing::of_user(of.0, format!("{kind} of {}", names.collect::<Result<Vec<_>, _>>()?.join(", ")))
+            }
+            Object::Manager(of) => Narrowing::of_user(of.1, format!("{kind} of group {}", of.0)),
+            object => Narrowing::new(format!("{kind} {object}")),
+        };
+        let narrowing = Narrowing { change: format!("not repeated: {}", narrowing.change), ..narrowing };
+        found.extend(states.restriction(realm.as_ref(), LEFT_OUT, narrowing)?);
+    }
+    Ok(found)
+}

@@ -1,0 +1,84 @@
+//! Changes of users, their credentials and their requests that narrow access.
+
+use raft_store_core::Read as _;
+
+use super::{Comparison, ComparisonResult, Narrowing, joined};
+use crate::consent::{Approval, Consents};
+use crate::password::Passwords;
+use crate::registration::{RegistrationRequests, RequestStatus};
+use crate::restore::diff::RowChange;
+use crate::restore::kind::Kind;
+use crate::restore::repeat::lost_identity;
+use crate::restore::withdrawal::Object;
+use crate::user::{Status, User, Users};
+
+fn has_lost<T: PartialEq>(before: &[T], after: &[T]) -> bool {
+    before.iter().any(|one| !after.contains(one))
+}
+
+fn identity_source(user: &User) -> Option<(&str, &str)> {
+    user.managed.as_ref().map(|managed| (managed.manager.as_str(), managed.external_id.as_str()))
+}
+
+pub(crate) fn user(states: &Comparison<'_>, change: &RowChange<Users>) -> ComparisonResult {
+    let (realm, id) = &change.key;
+    let (Some(before), Some(after), true) = (&change.before, &change.after, states.has_user(realm, *id)?) else {
+        return Ok(None);
+    };
+    let is_reverted = |kind| !states.is_withdrawn(kind, realm, &Object::User(*id));
+    // Whoever reads the old mailbox can reset the password again.
+    let lost_email = before.emails.iter().any(|old| after.emails.iter().all(|new| new.value != old.value));
+    let lost_claims = has_lost(&before.assurance, &after.assurance)
+        || has_lost(&before.roles, &after.roles)
+        || has_lost(&before.entitlements, &after.entitlements)
+        || (!before.affiliation.is_empty() && before.affiliation != after.affiliation);
+    let is_suspended = before.status()? == Status::Active && after.status()? != Status::Active;
+    let parts = [
+        (is_suspended && is_reverted(Kind::Suspension), "suspended"),
+        (lost_email, "an email address was removed"),
+        (before.user_name != after.user_name, "renamed"),
+        // Policies can deny by an attribute or label, so a new one counts too.
+        (before.attributes != after.attributes, "attributes changed"),
+        (before.labels != after.labels, "labels changed"),
+        (lost_claims, "an affiliation, assurance, entitlement or SCIM role was removed"),
+        (lost_identity(before, after) && is_reverted(Kind::Identity), "a certificate or linked account was replaced"),
+        (identity_source(before) != identity_source(after), "the identity source changed"),
+        (after.aup_signed_ms < before.aup_signed_ms, "asked to sign the acceptable use policy again"),
+        (before.service_account && !after.service_account, "no longer a service account"),
+    ];
+    Ok(joined(parts).map(|change| Narrowing::of_user(*id, change)))
+}
+
+/// A move to an identity source removes a password without an audit event of its own.
+pub(crate) fn password(states: &Comparison<'_>, change: &RowChange<Passwords>) -> ComparisonResult {
+    let (realm, id) = &change.key;
+    let is_reverted = change.after.is_none()
+        && states.has_user(realm, *id)?
+        && !states.is_withdrawn(Kind::Password, realm, &Object::User(*id));
+    Ok(is_reverted.then(|| Narrowing::of_user(*id, "the password was removed")))
+}
+
+/// A new consent replaces the earlier one, which may have covered more scopes.
+#[expect(clippy::unnecessary_wraps, reason = "every comparator has the same signature")]
+pub(crate) fn consent(states: &Comparison<'_>, change: &RowChange<Consents>) -> ComparisonResult {
+    let (realm, id, client) = &change.key;
+    let (Some(before), Some(after)) = (&change.before, &change.after) else { return Ok(None) };
+    let is_covered = |old: &Approval| {
+        let same_uri = || after.approvals.iter().filter(|new| new.redirect_uri == old.redirect_uri);
+        old.scope
+            .split_whitespace()
+            .all(|scope| same_uri().any(|new| new.scope.split_whitespace().any(|one| one == scope)))
+    };
+    let is_live = |old: &&Approval| old.expires_ms == 0 || old.expires_ms > states.last.now().0;
+    let is_reverted = !before.approvals.iter().filter(is_live).all(is_covered)
+        && !states.is_withdrawn(Kind::Approval, realm, &Object::Approval(Box::new((*id, client.clone()))));
+    Ok(is_reverted.then(|| Narrowing::of_user(*id, format!("the consent to client {client} covers fewer scopes"))))
+}
+
+pub(crate) fn registration_request(_: &Comparison<'_>, change: &RowChange<RegistrationRequests>) -> ComparisonResult {
+    let (Some(before), Some(after)) = (&change.before, &change.after) else { return Ok(None) };
+    let is_rejected = before.status()? != RequestStatus::Refused && after.status()? == RequestStatus::Refused;
+    let has_new_link = !before.link.is_empty() && !after.link.is_empty() && before.link != after.link;
+    let parts = [(is_rejected, "rejected"), (has_new_link, "its confirmation link was replaced")];
+    Ok(joined(parts).map(|what| Narrowing::new(format!("request {}: {what}", change.key.1))))
+}

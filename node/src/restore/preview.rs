@@ -1,0 +1,128 @@
+//! The description of a restore that the operator reads before confirming it.
+
+use std::io::{self, Write};
+
+use raft_store_core::{Level, Revision, Timestamp};
+use woad_identity::restore::{RestorePlan, Restriction, summary};
+
+use super::RestoreArgs;
+use super::moment::utc;
+
+/// Reverted restrictions that are printed for each table, unless `--list-all` is given.
+const MAX_LISTED: usize = 20;
+/// Columns of a line of names.
+const WIDTH: usize = 110;
+
+/// Writes a label and a list of names, wrapped; nothing if the list is empty.
+pub(super) fn write_names(label: &str, names: &[&str], out: &mut impl Write) -> io::Result<()> {
+    let Some((first, rest)) = names.split_first() else { return Ok(()) };
+    let mut line = format!("{label}: {first}");
+    for name in rest {
+        if line.len() + name.len() > WIDTH {
+            writeln!(out, "{line},")?;
+            line = format!("    {name}");
+        } else {
+            line.extend([", ", name]);
+        }
+    }
+    writeln!(out, "{line}")
+}
+
+/// Warns if the restore finalises an upgrade.
+pub(super) fn write_level(level: Level, out: &mut impl Write) -> io::Result<()> {
+    if level >= Level::SUPPORTED {
+        return Ok(());
+    }
+    writeln!(
+        out,
+        "\nThe restore raises the cluster level from {} to {}, as woadctl upgrade finalise does: earlier releases of Woad \
+         can't join or run the new cluster. To keep that option, restore with the woad program of the earlier release.",
+        level.0,
+        Level::SUPPORTED.0
+    )
+}
+
+fn write_reverted(reverted: &[Restriction], limit: usize, out: &mut impl Write) -> io::Result<()> {
+    writeln!(
+        out,
+        "\nThese later changes may have narrowed access and are NOT repeated, so that access returns. After the restore, \
+         woadctl cluster reverted lists them:"
+    )?;
+    for of_table in reverted.chunk_by(|one, other| one.table == other.table) {
+        writeln!(out, "{:>8}  {}", of_table.len(), of_table.first().map_or("", |first| first.table))?;
+        for Restriction { realm, user, change, .. } in of_table.iter().take(limit) {
+            let realm = if realm.is_empty() { "cluster" } else { realm };
+            let user = user.as_ref().map(|(_, name)| format!("user {name}: ")).unwrap_or_default();
+            writeln!(out, "          {realm}: {user}{change}")?;
+        }
+        if of_table.len() > limit {
+            writeln!(out, "          and {} more (--list-all prints them)", of_table.len() - limit)?;
+        }
+    }
+    Ok(())
+}
+
+/// Describes the new cluster.
+pub(super) fn write_plan(
+    plan: &RestorePlan,
+    (index, time): (Revision, Timestamp),
+    args: &RestoreArgs,
+    out: &mut impl Write,
+) -> io::Result<()> {
+    writeln!(out, "\nThe new cluster begins with the state of {} (log entry {index}).", utc(time.0))?;
+    if !plan.withdrawals.is_empty() {
+        writeln!(out, "Later revocations are repeated (--leave-out AUTHOR excludes those of one author):")?;
+        write!(out, "{}", summary(&plan.withdrawals))?;
+    } else if plan.reverted.is_empty() {
+        writeln!(out, "No later change is known that narrowed access.")?;
+    }
+    if !plan.reverted.is_empty() {
+        write_reverted(&plan.reverted, if args.list_all { usize::MAX } else { MAX_LISTED }, out)?;
+    }
+    if !plan.held.is_empty() {
+        writeln!(out, "\nHeld, because later changes are lost:")?;
+    }
+    for held in &plan.held {
+        writeln!(out, "{:>8}  {}", held.count.map(|count| count.to_string()).unwrap_or_default(), held.text)?;
+    }
+    writeln!(out)?;
+    write_names("Taken from the last known state", &plan.kept_latest, out)?;
+    write_names("Ended", &plan.ended, out)?;
+    let tokens = if args.end_tokens {
+        "All tokens end. People sign in again."
+    } else {
+        "Tokens given up to that moment go on, later ones end, and people sign in again. What happened after the last \
+         thing that was saved is not known: if something was revoked then, end all tokens with --end-tokens."
+    };
+    writeln!(out, "{tokens}")?;
+    writeln!(
+        out,
+        "Signing keys stay, so tokens of the old cluster are accepted: stop whatever is left of it before you start this one."
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn written(write: impl FnOnce(&mut Vec<u8>) -> io::Result<()>) -> String {
+        let mut out = Vec::new();
+        write(&mut out).unwrap();
+        String::from_utf8(out).unwrap()
+    }
+
+    #[test]
+    fn only_a_restore_of_an_earlier_level_warns_that_it_finalises_the_upgrade() {
+        assert!(written(|out| write_level(Level::PEOPLE, out)).contains("raises the cluster level from 3 to"));
+        assert_eq!(written(|out| write_level(Level::SUPPORTED, out)), "");
+    }
+
+    #[test]
+    fn a_long_list_is_cut_for_each_table_and_says_so() {
+        let one = |table, change: &str| Restriction { realm: "vo".into(), table, user: None, change: change.into() };
+        let reverted = [one("groups", "first"), one("groups", "second"), one("clients", "third")];
+        let text = written(|out| write_reverted(&reverted, 1, out));
+        assert!(text.contains("vo: first") && text.contains("and 1 more") && text.contains("vo: third"), "{text}");
+        assert!(!text.contains("second"), "{text}");
+    }
+}
