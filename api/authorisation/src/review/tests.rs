@@ -82,6 +82,7 @@ fn a_campaign_opens_with_a_complete_list_and_withdraws_what_nobody_confirmed() {
     world.pass(Duration::from_secs(3600));
     world.upkeep();
     assert_eq!(world.state(), ("held", 211));
+    let ada = world.caller("ada");
     world.run(|tx| approve(tx, &vo(), 1, &ada)).unwrap();
     world.upkeep();
     assert_eq!(cells(&world.report("access", &[("application", "wiki")]), &["user_name"]), ["mira"]);
