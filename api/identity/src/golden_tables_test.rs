@@ -95,7 +95,7 @@ fn tables_of_authorization() {
     });
     record!(lines, review::Reviews, (vo(), 1), {
         name: text("n"), application: text("a"), group: vec![3], withdraws_unanswered: true, created_ms: 5, opened_ms: 6,
-        ends_ms: 7, closed_ms: 8, kept_until_ms: 9
+        ends_ms: 7, closed_ms: 8, kept_until_ms: 9, ..Default::default()
     });
     record!(lines, review::ReviewItems, (vo(), 1, Holder::Person(USER), text("editor")), {
         answer: text("a"), by: vec![2], at_ms: 3, kept_until_ms: 4

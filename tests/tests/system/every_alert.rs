@@ -18,7 +18,7 @@ use crate::monitoring::save_in;
 use crate::prometheus::{PATIENCE, Prometheus, Waits};
 
 /// The alerts that are caused here.
-pub(crate) const CAUSED: [&str; 17] = [
+pub(crate) const CAUSED: [&str; 18] = [
     "WoadBackupOld",
     "WoadCertificateEnds",
     "WoadClockWrong",
