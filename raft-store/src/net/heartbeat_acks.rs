@@ -71,12 +71,14 @@ mod tests {
 
     use super::*;
 
+    type VoterSets = &'static [&'static [u64]];
+
     /// Node 1, as the leader of a term.
     fn leader(term: u64) -> LeaderId {
         LeaderId::new(term, 1)
     }
 
-    fn is_confirmed(acks: &HeartbeatAcks, first: SequenceNumber, voter_sets: &[&[u64]]) -> bool {
+    fn is_confirmed(acks: &HeartbeatAcks, first: SequenceNumber, voter_sets: VoterSets) -> bool {
         let voter_sets: Vec<BTreeSet<u64>> = voter_sets.iter().map(|set| set.iter().copied().collect()).collect();
         acks.wait_for_quorum(leader(7), first, &voter_sets).now_or_never().is_some()
     }
@@ -107,7 +109,7 @@ mod tests {
 
     #[test]
     fn every_set_of_voters_needs_a_majority() {
-        let cases: [(&[&[u64]], &[u64], bool); 10] = [
+        let cases: [(VoterSets, &[u64], bool); 10] = [
             (&[&[1]], &[], true),
             (&[&[1, 2]], &[], false),
             (&[&[1, 2, 3, 4]], &[2], false),
