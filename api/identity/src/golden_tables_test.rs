@@ -91,7 +91,7 @@ fn tables_of_authorization() {
         reconciled_ms: 9
     });
     record!(lines, receiver::SentPeople, (vo(), text("crm"), USER), {
-        remote_id: text("i"), digest: vec![2], active: true, refusal: text("r")
+        remote_id: text("i"), digest: vec![2], active: true, refusal: text("r"), ..Default::default()
     });
     record!(lines, review::Reviews, (vo(), 1), {
         name: text("n"), application: text("a"), group: vec![3], withdraws_unanswered: true, created_ms: 5, opened_ms: 6,

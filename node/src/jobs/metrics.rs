@@ -69,7 +69,7 @@ impl JobMetrics {
     /// The collectors to register.
     #[must_use]
     pub fn collectors(&self) -> Vec<Box<dyn Collector>> {
-        let own: [Box<dyn Collector>; 6] = [
+        let own: [Box<dyn Collector>; 7] = [
             Box::new(self.steps.clone()),
             Box::new(self.held.gauge.clone()),
             Box::new(self.pending_deletions.clone()),
