@@ -1,4 +1,4 @@
-//! The declaration of what a restore, a scrubbed copy and an extract do to a table. Each table has one in [`crate::tables`].
+//! The declaration of what a restore, a scrubbed copy and an extract do to a table. Each table has one in [`tables`](mod@crate::tables).
 
 use raft_store_core::{Abort, IndexId, IndexSet, Key as _, SetId, SetList, Table, TableId, Tx, View};
 

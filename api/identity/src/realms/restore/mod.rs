@@ -21,7 +21,7 @@
 //!
 //! [`withdrawals_since`] reads the audit events after the point, [`summary`] lists the revocations that still stand, and
 //! [`Withdrawals::without_author`] leaves out what one author did. A [`RestorePlan`] adds what each table declares in
-//! [`crate::tables`]: the restrictions that are reverted, the deadlines that are held, and the records that come from the last
+//! [`tables`](mod@crate::tables): the restrictions that are reverted, the deadlines that are held, and the records that come from the last
 //! state. All that is for before anything is written; [`RestorePlan::steps`] are the transactions of the new life.
 //!
 //! The state at the point must be viewed at the time of the point, and the last one at its own: what has expired since

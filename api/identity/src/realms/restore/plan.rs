@@ -1,4 +1,4 @@
-//! The plan of a restore, derived from the declarations in [`crate::tables`].
+//! The plan of a restore, derived from the declarations in [`tables`](mod@crate::tables).
 
 use raft_store_core::{Abort, View};
 
