@@ -106,7 +106,8 @@ impl World {
         let mut cluster = Cluster::at(sites, running, field.folder()).await?;
         cluster.show_complaints_only();
         let realm = cluster.realm(0, json!({})).await?;
-        let client = cluster.client(1, &realm, "program").await?;
+        // At the node that created the realm: a deliberate bug in reads must fail a row, not its set-up.
+        let client = cluster.client(0, &realm, "program").await?;
         let admin = &cluster.node(0)?.admin;
         let provisioner = Scim::client(admin, &realm).await?;
         let public = Application::register(admin, &realm, "terminal", Kind::Public).await?;
