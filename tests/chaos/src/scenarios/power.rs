@@ -12,8 +12,9 @@ use crate::scenario::Row;
 use crate::verdict::Must as _;
 use crate::world::Stage;
 
-/// Added to every flush just before the cut, so that whoever does not wait for it loses what he promised.
-const SLOW: &str = "delay_enter=60000";
+/// Added to every flush just before the cut, so that whoever does not wait for it loses what he promised. Only
+/// writes acknowledged within this time can be lost, and a busy machine acknowledges few.
+const SLOW: &str = "delay_enter=250000";
 const FLUSHES: &str = "fdatasync,fsync";
 const UNDER_WAY: Duration = Duration::from_millis(700);
 
