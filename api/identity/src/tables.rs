@@ -133,7 +133,8 @@ tables! {
     // With addresses, at most eleven days; a mail in doubt until an operator has decided.
     142 OUTBOX: outbox::Outbox => Passing, [HoldOnRead(hold::MESSAGES)], Omit, Unrelated;
     145 OUTBOX_CONTENTS: outbox::Contents => Passing, [RollBack], Omit, Unrelated;
-    144 USAGE_RULES: rules::UsageRules => Nobody, [List(policies::acceptable_use_policy)], Keep, Unrelated;
+    144 USAGE_RULES: rules::UsageRules => Nobody,
+        [List(policies::acceptable_use_policy)], Rewrite(rewrite::acceptable_use_policy), Unrelated;
     154 RULE_REMINDERS: rules::RuleReminders => Cursor, [RollBack], Omit, Unrelated;
     141 PENDING_SIGN_INS: pending::PendingSignIns => Ending, [End], Omit, Unrelated;
     147 REGISTRATION_REQUESTS: registration::RegistrationRequests => Removed(1, registration::purge),

@@ -119,6 +119,7 @@ impl<'a> Collector<'a> {
                 place: u32::try_from(self.found.len()).map_err(|_| Abort::corrupt("too many audit events"))?,
                 gives_back,
                 stands: false,
+                implied: false,
             };
             if kind == Kind::EndTime {
                 let end = body.changes.get("end_time_ms").and_then(Value::as_u64);
@@ -271,6 +272,7 @@ impl<'a> Collector<'a> {
                     place: u32::MAX,
                     gives_back: false,
                     stands: false,
+                    implied: false,
                 });
             }
         }
@@ -308,6 +310,7 @@ impl<'a> Collector<'a> {
                         place: u32::MAX,
                         gives_back: false,
                         stands: false,
+                        implied: false,
                     });
                 }
             }

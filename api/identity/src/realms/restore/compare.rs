@@ -52,6 +52,29 @@ fn each<T: Table>(
     }
 }
 
+/// Adds what the clients of a realm have lost.
+fn clients_lost(past: &View<'_>, last: &View<'_>, realm: &RealmId, found: &mut Vec<Loss>) -> Result<(), Abort> {
+    let point = Some(past.revision());
+    each::<Clients>(past, realm, |Stored { key, row: before, .. }| {
+        let lost = |kind| loss(kind, Object::Client(key.1.clone()));
+        let Some(now) = last.get::<Clients>(&key)? else {
+            found.push(lost(Kind::ClientDeletion));
+            return Ok(());
+        };
+        if before.active && !now.row.active {
+            found.push(lost(Kind::ClientSuspension));
+        }
+        if proof(&before) != proof(&now.row) {
+            found.push(lost(Kind::ClientSecret));
+        }
+        let was_resumed = now.row.active && now.row.status_changed_revision > before.status_changed_revision;
+        if (before.active && was_resumed) || last.marker::<ClientNotBefore>(&key)? > point {
+            found.push(lost(Kind::ClientTokens));
+        }
+        Ok(())
+    })
+}
+
 /// Everything that people and clients of a realm have lost.
 pub(super) fn losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Result<Vec<Loss>, Abort> {
     let point = Some(past.revision());
@@ -84,23 +107,7 @@ pub(super) fn losses(past: &View<'_>, last: &View<'_>, realm: &RealmId) -> Resul
         }
         Ok(())
     })?;
-    each::<Clients>(past, realm, |Stored { key, row: before, .. }| {
-        let lost = |kind| loss(kind, Object::Client(key.1.clone()));
-        let Some(now) = last.get::<Clients>(&key)? else {
-            found.push(lost(Kind::ClientDeletion));
-            return Ok(());
-        };
-        if before.active && !now.row.active {
-            found.push(lost(Kind::ClientSuspension));
-        }
-        if proof(&before) != proof(&now.row) {
-            found.push(lost(Kind::ClientSecret));
-        }
-        if last.marker::<ClientNotBefore>(&key)? > point {
-            found.push(lost(Kind::ClientTokens));
-        }
-        Ok(())
-    })?;
+    clients_lost(past, last, realm, &mut found)?;
     each::<Consents>(past, realm, |Stored { key, .. }| {
         if last.get::<Consents>(&key)?.is_none() || last.marker::<ConsentNotBefore>(&key)? > point {
             found.push(loss(Kind::Approval, Object::Approval(Box::new((key.1, key.2)))));

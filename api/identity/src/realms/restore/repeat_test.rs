@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use raft_store_core::{Chain, Tx};
+use raft_store_core::{Chain, Read as _, Tx};
 
 use super::testing::{
     begin, end_at, found, hashed, is_active, is_password, kinds, person_of, point, repeat_all, sync, world,
@@ -10,10 +10,11 @@ use super::testing::{
 use super::*;
 use crate::authorize::testing::{ANNA, BEN, Flow};
 use crate::client::{self, ClientPatch};
-use crate::ids::UserId;
+use crate::group::{self, Group, Groups, Membership, Memberships};
+use crate::ids::{GroupId, UserId};
 use crate::role::{self, Holder, Role};
 use crate::session::testing::{person, set_active};
-use crate::testing::{id, root, vo};
+use crate::testing::{START, World, id, root, vo};
 use crate::user::{self, Authority, LinkedIdentity, Provenance};
 use crate::{Caller, audit, consent, password, session, token};
 
@@ -193,9 +194,87 @@ fn what_was_given_back_does_not_stand_unless_that_is_left_out() {
     set_active(&last, ANNA, false);
     last.decided(|tx| user::set_status(tx, &vo(), ANNA, true, &sync())).unwrap();
     let mut all = found(&past, &last);
-    assert!(all.is_empty());
+    assert_eq!(kinds(&all), [(Kind::UserTokens, 1)], "only the revocation of her tokens remains");
     assert_eq!(all.without_author("sync"), Ok(0));
     assert_eq!(kinds(&all), [(Kind::Suspension, 1)]);
+}
+
+#[test]
+fn tokens_stay_revoked_when_the_withdrawal_that_revoked_them_was_undone() {
+    let undone: [fn(&World); 3] = [
+        |world| [false, true].into_iter().for_each(|active| set_active(world, ANNA, active)),
+        |world| [Some(1), None].into_iter().for_each(|end| end_at(world, ANNA, end, &root())),
+        |world| {
+            let anna = Holder::Person(ANNA);
+            world.decided(|tx| role::withdraw(tx, &vo(), Role::Auditor, anna, &root())).unwrap();
+            world.decided(|tx| role::grant(tx, &vo(), Role::Auditor, anna, None, &root())).unwrap();
+        },
+    ];
+    for (case, act) in undone.into_iter().enumerate() {
+        let flow = Flow::new();
+        flow.world.decided(|tx| role::grant(tx, &vo(), Role::Auditor, Holder::Person(ANNA), None, &root())).unwrap();
+        let (held, past) = (flow.refresh_token("web"), point(&flow.world));
+        act(&flow.world);
+        let mut new = Scene { flow: Flow::new(), held };
+        new.flow.world = begin(&past, 1);
+        assert!(!new.client_lost_access(), "{case}");
+        repeat_all(&new.flow.world, &flow.world, &found(&past, &flow.world));
+        assert!(new.client_lost_access() && is_active(&new.flow.world, ANNA), "{case}");
+    }
+}
+
+#[test]
+fn the_tokens_of_a_client_that_was_suspended_and_resumed_stay_revoked() {
+    let last = world();
+    let (token, past) = (last.token("robot"), point(&last));
+    for active in [false, true] {
+        last.decided(|tx| client::set_active(tx, &vo(), &id("robot"), active, &root())).unwrap();
+    }
+    let new = begin(&past, 1);
+    assert!(new.active(&token) && !last.active(&token));
+    repeat_all(&new, &last, &found(&past, &last));
+    assert!(!new.active(&token) && new.login("robot").is_ok());
+}
+
+#[test]
+fn a_removal_from_a_group_is_repeated_after_the_groups_role_was_revoked() {
+    let last = world();
+    person(&last, ANNA, "anna", None);
+    let (cms, is_member) = (GroupId([7; 16]), |world: &World| {
+        world.store.look(|view| view.get::<Memberships>(&(vo(), ANNA, GroupId([7; 16])))).unwrap().is_some()
+    });
+    last.commit(|tx| {
+        tx.put::<Groups>((vo(), cms), Group { name: "cms".into(), ..Group::default() }).unwrap().unwrap();
+        tx.put::<Memberships>((vo(), ANNA, cms), Membership::default()).unwrap().unwrap();
+    });
+    last.decided(|tx| role::grant(tx, &vo(), Role::Auditor, Holder::Group(cms), None, &root())).unwrap();
+    let past = point(&last);
+    last.decided(|tx| role::withdraw(tx, &vo(), Role::Auditor, Holder::Group(cms), &root())).unwrap();
+    last.decided(|tx| group::remove_member(tx, &vo(), ANNA, cms, &root())).unwrap();
+    let new = begin(&past, 1);
+    assert!(is_member(&new));
+    repeat_all(&new, &last, &found(&past, &last));
+    assert!(!is_member(&new));
+}
+
+#[test]
+fn a_role_keeps_its_extension_unless_an_author_is_left_out() {
+    let (last, end) = (world(), START.plus_ms(3_600_000));
+    person(&last, ANNA, "anna", None);
+    let grant =
+        |until| last.decided(|tx| role::grant(tx, &vo(), Role::Auditor, Holder::Person(ANNA), until, &sync())).unwrap();
+    grant(Some(end.0));
+    let past = point(&last);
+    grant(None);
+    for (leaves_out, expected) in [(false, 0), (true, end.0)] {
+        let mut all = found(&past, &last);
+        if leaves_out {
+            all.without_author("sync").unwrap();
+        }
+        let new = super::testing::restore(&past, &last, all);
+        let given = new.store.look(|view| view.get::<role::GivenRoles>(&(vo(), Holder::Person(ANNA), Role::Auditor)));
+        assert_eq!(given.unwrap().unwrap().row.ends_ms, expected);
+    }
 }
 
 #[test]

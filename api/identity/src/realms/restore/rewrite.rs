@@ -4,6 +4,8 @@
 //! later stays out of the copy by default.
 #![expect(clippy::unnecessary_wraps, reason = "every rewriter has the same signature")]
 
+use std::collections::BTreeSet;
+
 use raft_store_core::{Abort, Stored};
 
 use crate::app_role::{Catalogue, RoleCatalogues};
@@ -14,12 +16,15 @@ use crate::organisation::{Organisation, Organisations};
 use crate::policy::{ScopePolicies, ScopePolicy};
 use crate::realm::{Realm, Realms};
 use crate::realm_scope::{RealmScope, RealmScopes};
+use crate::rules::{UsageRule, UsageRules};
 use crate::user::{Email, Label, Name, Status, User, Users};
 
 /// What a new user name begins with. A number follows.
 pub const LOGIN: &str = "person-";
 /// The domain of all new addresses: nobody can have it (RFC 2606 §2).
 const DOMAIN: &str = "example.invalid";
+/// Replaces a text that must not be empty.
+const PLACEHOLDER: &str = "scrubbed";
 
 pub(crate) fn user(Stored { row: old, .. }: Stored<Users>, number: u64) -> Result<User, Abort> {
     let stays = User {
@@ -126,7 +131,21 @@ pub(crate) fn realm(Stored { row, .. }: Stored<Realms>, _: u64) -> Result<Realm,
 }
 
 pub(crate) fn scope_policy(Stored { row, .. }: Stored<ScopePolicies>, _: u64) -> Result<ScopePolicy, Abort> {
-    Ok(ScopePolicy { description: String::new(), ..row })
+    let attribute_value = if row.attribute_value.is_empty() { String::new() } else { PLACEHOLDER.to_owned() };
+    // The paths in one user's policy are often their home directory.
+    let without_path = |scope: &String| {
+        scope.split_once(":/").map_or_else(|| scope.clone(), |(name, _)| format!("{name}:/{PLACEHOLDER}"))
+    };
+    let scopes = if row.account.is_empty() {
+        row.scopes
+    } else {
+        row.scopes.iter().map(without_path).collect::<BTreeSet<_>>().into_iter().collect()
+    };
+    Ok(ScopePolicy { description: String::new(), attribute_value, scopes, ..row })
+}
+
+pub(crate) fn acceptable_use_policy(Stored { row, .. }: Stored<UsageRules>, _: u64) -> Result<UsageRule, Abort> {
+    Ok(UsageRule { url: String::new(), text: PLACEHOLDER.to_owned(), description: String::new(), ..row })
 }
 
 pub(crate) fn exchange_policy(

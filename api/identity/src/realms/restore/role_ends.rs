@@ -2,6 +2,7 @@
 //!
 //! A role that was extended after the restore point keeps the extension, and its earlier end date waits for an operator. Unlike
 //! an account, a role never lasts longer than the last state allowed: a restore must not make a temporary administrator permanent.
+//! With `--leave-out` no extension is kept, since it may be an intruder's.
 
 use std::fmt;
 
@@ -170,6 +171,9 @@ fn hold_if_extended(holds: &mut Holds, key: HeldRoleKey, grant: Grant, newest_ms
 
 /// Finds the administrative roles that were extended after the restore point.
 pub(super) fn extended_roles(states: &Comparison<'_>) -> Result<Holds, Abort> {
+    if states.has_excluded_author {
+        return Ok(Holds::default());
+    }
     let (mut holds, mut roles) = (Holds::default(), Walk::<GivenRoles>::new());
     while let Some(page) = roles.next(states.past)? {
         for Stored { key, row, .. } in page.into_iter().filter(|given| given.row.ends_ms != 0) {
@@ -187,6 +191,9 @@ pub(super) fn extended_roles(states: &Comparison<'_>) -> Result<Holds, Abort> {
 
 /// Finds the application roles that were extended after the restore point.
 pub(super) fn extended_app_roles(states: &Comparison<'_>) -> Result<Holds, Abort> {
+    if states.has_excluded_author {
+        return Ok(Holds::default());
+    }
     let (mut holds, mut roles) = (Holds::default(), Walk::<Assignments>::new());
     while let Some(page) = roles.next(states.past)? {
         for Stored { key, row, .. } in page.into_iter().filter(|given| given.row.ends_ms != 0) {

@@ -124,7 +124,18 @@ fn world() -> World {
         let _ = tx.put::<Clients>((vo(), id("own")), client).unwrap();
         let policy =
             ScopePolicy { description: mark(), all_scopes: true, rule: 1, matching: 1, ..ScopePolicy::default() };
+        let personal = ScopePolicy {
+            account: vec![1; 16],
+            all_scopes: false,
+            scopes: vec![format!("storage.read:/home/{}", mark())],
+            attribute_name: "orcid".into(),
+            attribute_value: mark(),
+            ..policy.clone()
+        };
         let _ = tx.put::<ScopePolicies>((vo(), PolicyId(77)), policy).unwrap();
+        let _ = tx.put::<ScopePolicies>((vo(), PolicyId(78)), personal).unwrap();
+        let rules = crate::rules::UsageRule { url: mark(), text: mark(), description: mark(), ..Default::default() };
+        let _ = tx.put::<crate::rules::UsageRules>(vo(), rules).unwrap();
         let realm = tx.get::<Realms>(&vo()).unwrap().unwrap().row;
         let help = Realm { support_mail: mark(), support_url: mark(), ..realm };
         tx.put::<Realms>(vo(), help).unwrap().unwrap();

@@ -156,11 +156,31 @@ pub struct Withdrawal {
     pub(super) gives_back: bool,
     /// Whether it still holds: nobody gave it back later.
     pub(super) stands: bool,
+    /// It has no event of its own: it is the revocation of tokens that remains of a withdrawal that was undone.
+    pub(super) implied: bool,
 }
 
 impl Withdrawal {
     fn about(&self) -> (Kind, &str, &Object) {
         (self.kind, &self.realm, &self.object)
+    }
+
+    /// The revocation of tokens that came with this withdrawal, if any. Resuming an account or granting a role again does not
+    /// revive the tokens, so it must be repeated even then.
+    fn token_revocation(&self) -> Option<Self> {
+        let has_ended = self.end_ms <= self.when.0;
+        let (kind, object) = match (self.kind, &self.object) {
+            _ if self.gives_back => return None,
+            (Kind::Suspension | Kind::Administrator | Kind::Reader, user) => (Kind::UserTokens, user.clone()),
+            (Kind::EndTime, user) if has_ended => (Kind::UserTokens, user.clone()),
+            (Kind::Role, Object::Role(of)) if has_ended => match of.0 {
+                Holder::Person(user) => (Kind::UserTokens, Object::User(user)),
+                Holder::Group(_) => return None,
+            },
+            (Kind::ClientSuspension, client) => (Kind::ClientTokens, client.clone()),
+            _ => return None,
+        };
+        Some(Self { kind, object, end_ms: 0, implied: true, ..self.clone() })
     }
 }
 
@@ -172,6 +192,8 @@ pub struct Withdrawals {
     standing: usize,
     /// Those that stood until their author was left out, and that no other author has made as well.
     left_out: Vec<Withdrawal>,
+    /// Whether an author was left out.
+    has_excluded_author: bool,
 }
 
 impl Deref for Withdrawals {
@@ -216,8 +238,8 @@ fn listed(authors: &[Arc<str>]) -> String {
 }
 
 impl Withdrawals {
-    /// Finds out what stands.
-    pub(super) fn of(mut all: Vec<Withdrawal>) -> Self {
+    /// Marks what stands, and sorts by object.
+    fn mark_standing(all: &mut [Withdrawal]) {
         all.sort_unstable_by(|one, other| one.about().cmp(&other.about()).then(other.place.cmp(&one.place)));
         for latest_first in all.chunk_by_mut(|one, other| one.about() == other.about()) {
             let (mut given_back, mut later_end, mut authors) = (false, 0, BTreeSet::new());
@@ -229,9 +251,27 @@ impl Withdrawals {
                 later_end = later_end.max(one.end_ms);
             }
         }
+    }
+
+    /// Finds out what stands.
+    pub(super) fn of(mut all: Vec<Withdrawal>) -> Self {
+        all.retain(|one| !one.implied);
+        Self::mark_standing(&mut all);
+        let is_repeated = |same: &[Withdrawal]| same.iter().any(|one| one.stands && one.token_revocation().is_some());
+        let undone = all.chunk_by(|one, other| one.about() == other.about()).filter(|same| !is_repeated(same));
+        let implied: Vec<Withdrawal> = undone.flatten().filter_map(Withdrawal::token_revocation).collect();
+        if !implied.is_empty() {
+            all.extend(implied);
+            Self::mark_standing(&mut all);
+        }
         all.sort_unstable_by_key(|one| (!one.stands, one.place));
         let standing = all.partition_point(|one| one.stands);
-        Self { all, standing, left_out: Vec::new() }
+        Self { all, standing, left_out: Vec::new(), has_excluded_author: false }
+    }
+
+    /// Whether the operator has left out any author's changes.
+    pub(super) const fn has_excluded_author(&self) -> bool {
+        self.has_excluded_author
     }
 
     /// The revocations that are not repeated because of [`Self::without_author`].
@@ -257,7 +297,7 @@ impl Withdrawals {
         *self = Self::of(all);
         let repeated: BTreeSet<_> = self.iter().map(Withdrawal::about).collect();
         left_out.retain(|one| !repeated.contains(&one.about()));
-        self.left_out = left_out;
+        (self.left_out, self.has_excluded_author) = (left_out, true);
         Ok(before.saturating_sub(self.standing))
     }
 }

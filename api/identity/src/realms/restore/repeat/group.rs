@@ -12,6 +12,18 @@ pub(in crate::realms::restore) fn left(
     read: &impl Read,
     last: &impl Read,
     realm: &RealmId,
+    of: &(UserId, Vec<GroupId>),
+) -> Result<Vec<GroupId>, Abort> {
+    let gone = lost_memberships(read, last, realm, of)?;
+    let has_role =
+        role::are_given_to(read, realm, &gone)? || !app_role::held::of_groups(read, realm, &gone)?.is_empty();
+    Ok(if has_role { gone } else { Vec::new() })
+}
+
+fn lost_memberships(
+    read: &impl Read,
+    last: &impl Read,
+    realm: &RealmId,
     (user, groups): &(UserId, Vec<GroupId>),
 ) -> Result<Vec<GroupId>, Abort> {
     let mut gone = Vec::new();
@@ -21,19 +33,17 @@ pub(in crate::realms::restore) fn left(
             gone.push(*group);
         }
     }
-    let has_role =
-        role::are_given_to(read, realm, &gone)? || !app_role::held::of_groups(read, realm, &gone)?.is_empty();
-    Ok(if has_role { gone } else { Vec::new() })
+    Ok(gone)
 }
 
-/// Takes the person out of them again.
+/// Takes the person out of them again, even if an earlier step has revoked the groups' roles: the operator was told so.
 pub(super) fn leave(
     tx: &mut Tx<'_>,
     last: &impl Read,
     realm: &RealmId,
     of: &(UserId, Vec<GroupId>),
 ) -> Result<bool, Abort> {
-    let gone = left(tx, last, realm, of)?;
+    let gone = lost_memberships(tx, last, realm, of)?;
     for group in &gone {
         tx.delete::<Memberships>(&(realm.clone(), of.0, *group))?;
     }

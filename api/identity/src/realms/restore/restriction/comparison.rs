@@ -18,6 +18,8 @@ const MAX_CHANGE: usize = 500;
 pub(crate) struct Comparison<'a> {
     pub(in crate::realms::restore) past: &'a View<'a>,
     pub(in crate::realms::restore) last: &'a View<'a>,
+    /// Whether an author's changes are left out, so that the last state may hold grants that the operator distrusts.
+    pub(in crate::realms::restore) has_excluded_author: bool,
     /// Revocations that are repeated, or listed as left out.
     withdrawn: BTreeSet<(Kind, &'a str, &'a Object)>,
     /// The memberships among them.
@@ -40,7 +42,15 @@ impl<'a> Comparison<'a> {
             }
         }
         let denials = realm::list(past)?.into_iter().map(|realm| Ok((realm.key.clone(), Denials::of(past, &realm)?)));
-        Ok(Self { past, last, withdrawn, left_groups, denials: denials.collect::<Result<_, Abort>>()? })
+        let has_excluded_author = withdrawals.has_excluded_author();
+        Ok(Self {
+            past,
+            last,
+            has_excluded_author,
+            withdrawn,
+            left_groups,
+            denials: denials.collect::<Result<_, Abort>>()?,
+        })
     }
 
     /// Whether this revocation is repeated, or listed as left out.

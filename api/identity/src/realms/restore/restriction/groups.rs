@@ -68,6 +68,12 @@ pub(crate) fn membership(states: &Comparison<'_>, change: &RowChange<Memberships
         (Some(old), Some(new)) if is_shorter((old.starts_ms, old.ends_ms), (new.starts_ms, new.ends_ms), now) => {
             format!("the membership in {name} was shortened")
         }
+        (Some(old), Some(new))
+            if is_shorter((new.starts_ms, new.ends_ms), (old.starts_ms, old.ends_ms), now)
+                && is_denying_group(states, realm, *group)? =>
+        {
+            format!("a longer membership in {name}, which a denying policy or the MFA requirement names")
+        }
         (None, Some(_)) if is_denying_group(states, realm, *group)? => {
             format!("added to {name}, which a denying policy or the MFA requirement names")
         }
@@ -89,6 +95,13 @@ pub(crate) fn assignment(states: &Comparison<'_>, change: &RowChange<Assignments
     let what = match (&change.before, &change.after) {
         (Some(before), Some(after)) if is_shorter((before.starts_ms, 0), (after.starts_ms, 0), now) => {
             format!("the role {role} starts later")
+        }
+        (Some(old), Some(new))
+            if (old.born != new.born
+                || is_shorter((new.starts_ms, new.ends_ms), (old.starts_ms, old.ends_ms), now))
+                && is_denying_role(states, realm, role)? =>
+        {
+            format!("granted {role} for longer, which a denying policy names")
         }
         (None, Some(_)) if is_denying_role(states, realm, role)? => {
             format!("granted {role}, which a denying policy names")
