@@ -76,7 +76,7 @@ impl ClientCertVerifier for Anybody {
     }
 }
 
-/// What happens to the connections of one caller.
+/// The faults applied to the connections of one caller.
 #[derive(Clone, Copy, Debug, Default)]
 struct CallerFaults {
     /// The least time between two pieces of responses on a connection.

@@ -67,7 +67,7 @@ macro_rules! tables {
         /// How each table is searched for what names somebody, in the same order.
         pub(crate) const SEARCHES: &[(TableId, Search)] = &[$(($name, Search::of::<$table>())),+];
 
-        /// What a restore, a scrubbed copy and an extract do to each table.
+        /// The actions of a restore, a scrubbed copy and an extract on each table.
         pub(crate) const LIFECYCLES: &[&dyn TableLifecycle] =
             &[$(&Lifecycle::<$table>::new($of_people, &[$($restore),+], $scrub, $extract)),+];
     };
@@ -186,7 +186,7 @@ tables! {
     175 ROLE_PROPOSALS: app_role::Proposals => Passing, [RollBack], Omit, OmittedForUsers;
     176 POLICY_SETS: policy_set::PolicySets => Nobody, [List(policies::policy_set)], Omit, Unrelated;
     177 POLICY_VERSIONS: policy_set::PolicyVersions => Nobody, [RollBack], Omit, Unrelated;
-    // A policy may name somebody by their id, which leads to nobody then. It is free text, so no scrubbed copy has it.
+    // A policy may keep a deleted user's id, which no longer resolves. It is free text, so no scrubbed copy has it.
     178 POLICY_FILES: policy_set::PolicyFiles => Stays, [RollBack], Omit, Unrelated;
     179 RECEIVERS: receiver::Receivers => Nobody, [List(realms::subscription)], Omit, Unrelated;
     180 RECEIVER_BOOKMARKS: receiver::Bookmarks => Nobody, [HoldOnRead(hold::SUBSCRIPTIONS)], Omit, Unrelated;

@@ -200,7 +200,7 @@ async fn drill(order: &Order, name: &std::sync::mpsc::Sender<String>) -> Result<
     prove::prove(options.clone(), &target, (life, plan.point.backup), &ring).await?;
     let restoring = Restoring::begin(options.into()).map_err(Failure::from)?;
     let states = build::states(&restoring, &target, &plan, &ring, &keys).await?;
-    // What a restore would repeat or list has to be readable, too.
+    // The changes that a restore would repeat or list have to be readable, too.
     states.compare(|past, last| RestorePlan::new(past, last, withdrawals_since(past, last)?).map(drop))?;
     let Contents { inventory, chains, .. } = states.contents()?;
     let signing = states.point.view(signing_faults).map_err(Failure::from)?;

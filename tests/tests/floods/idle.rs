@@ -13,7 +13,7 @@ const CONNECTIONS: usize = 5_000;
 /// The defaults of `limits.connections_per_source` and `limits.connections`.
 const PER_SOURCE: f64 = 1024.0;
 const TOTAL: f64 = 4096.0;
-/// What may be open at a peer port at any instant: 64 handshakes, 16 replaced ones that are closing, and the members' own.
+/// The most connections open at a peer port at any instant: 64 handshakes, 16 replaced ones that are closing, and the members' own.
 const AT_PEER_PORT: f64 = 128.0;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -1,4 +1,4 @@
-//! What the data of releases from 0.3 on holds beyond that of earlier ones: roles, policies, second factors, the SAML key, and the
+//! Checks of the data that releases store from 0.3 on: roles, policies, second factors, the SAML key, and the
 //! exported configuration.
 
 use std::time::{SystemTime, UNIX_EPOCH};

@@ -19,7 +19,7 @@ use crate::call::{Call, ClusterCall, bad};
 /// Largest page. Each date that is put back is a transaction.
 const MAX_PAGE: usize = 100;
 
-/// What a cursor among the roles begins with. They come after all accounts and memberships.
+/// The prefix of a cursor among the roles. They come after all accounts and memberships.
 const ROLE_CURSOR: &str = "role-";
 
 /// The key of a held date in either table.

@@ -156,7 +156,7 @@ fn close(
         if let Some(item) = page.iter().find(|item| item.row.answer.is_empty()) {
             let done = withdraw(tx, &review.row, item, caller).and_then(|()| note(tx, item.clone(), WITHDRAWN, caller));
             return match done {
-                // A refusal: an identity manager's membership stays, and stays unanswered.
+                // A membership that an identity source manages can't be revoked here, and stays unanswered.
                 Ok(()) | Err(NoStep::Refused(_)) => Ok(Some(Phase::Withdraw(Some(cursor(item))))),
                 Err(NoStep::Abort(abort)) => Err(abort),
             };

@@ -51,7 +51,7 @@ impl Passes {
     }
 }
 
-/// Sends somebody if that is due. Returns whether the turn can continue.
+/// Sends a user if that is due. Returns whether the turn can continue.
 async fn send(service: &Service<'_>, person: UserId, anew: bool, attempt: &mut Attempt) -> Result<bool, StoreError> {
     let Service { work, target } = service;
     let Some(task) =

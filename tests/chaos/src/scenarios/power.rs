@@ -12,7 +12,7 @@ use crate::scenario::Row;
 use crate::verdict::Must as _;
 use crate::world::Stage;
 
-/// Added to every flush just before the cut, so that whoever does not wait for it loses what he promised. Only
+/// Added to every flush just before the cut, so that a node that does not wait for it loses acknowledged writes. Only
 /// writes acknowledged within this time can be lost, and a busy machine acknowledges few.
 const SLOW: &str = "delay_enter=250000";
 const FLUSHES: &str = "fdatasync,fsync";

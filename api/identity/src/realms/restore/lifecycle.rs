@@ -39,7 +39,7 @@ pub(crate) enum OnRestore<T: Table> {
     End,
 }
 
-/// What `woad restore --scrub` does to a table.
+/// The action of `woad restore --scrub` on a table.
 pub(crate) enum OnScrub<T: Table> {
     /// Copied unchanged. Only for tables without personal data, free text or secrets.
     Keep,
@@ -51,7 +51,7 @@ pub(crate) enum OnScrub<T: Table> {
     Omit,
 }
 
-/// What `woadctl backup extract` does with a table.
+/// The action of `woadctl backup extract` on a table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum OnExtract {
     /// The records of the extracted users and groups are written.

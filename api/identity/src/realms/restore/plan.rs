@@ -15,7 +15,7 @@ use crate::tables::LIFECYCLES;
 pub struct HeldDeadlines {
     /// The number of records; `None` if they are not counted.
     pub count: Option<usize>,
-    /// What happens to them, and the command that shows them.
+    /// The effect on them, and the command that shows them.
     pub text: &'static str,
 }
 

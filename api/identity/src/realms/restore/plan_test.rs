@@ -1,4 +1,4 @@
-//! What the declarations of the tables add to a restore: records from the last state, held deadlines and listed restrictions.
+//! The effects of the tables' declarations on a restore: records from the last state, held deadlines and listed restrictions.
 
 use raft_store_core::{Read as _, Table, Tx};
 
@@ -36,7 +36,7 @@ fn listed(past: &World, last: &World) -> Vec<String> {
     plan(past, last, found(past, last)).reverted.into_iter().map(|one| one.change).collect()
 }
 
-/// What is listed when a record changes after the restore point; `None`: it is deleted.
+/// The restrictions listed when a record changes after the restore point; `None`: it is deleted.
 fn listed_for<T: Table>(key: &T::Key, before: &T::Row, after: Option<&T::Row>) -> Vec<String> {
     let last = with_anna();
     put::<T>(&last, key, before);

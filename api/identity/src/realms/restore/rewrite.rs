@@ -19,7 +19,7 @@ use crate::realm_scope::{RealmScope, RealmScopes};
 use crate::rules::{UsageRule, UsageRules};
 use crate::user::{Email, Label, Name, Status, User, Users};
 
-/// What a new user name begins with. A number follows.
+/// The prefix of a new user name. A number follows.
 pub const LOGIN: &str = "person-";
 /// The domain of all new addresses: nobody can have it (RFC 2606 §2).
 const DOMAIN: &str = "example.invalid";
@@ -39,7 +39,7 @@ pub(crate) fn user(Stored { row: old, .. }: Stored<Users>, number: u64) -> Resul
         status_changed_ms: old.status_changed_ms,
         ..User::default()
     };
-    // What is left of a deleted person has no name.
+    // A deleted user's record has no name.
     if old.status()? == Status::Deleting {
         return Ok(stays);
     }
@@ -73,7 +73,7 @@ pub(crate) fn group(Stored { row: old, .. }: Stored<Groups>, _: u64) -> Result<G
 }
 
 pub(crate) fn client(Stored { row: old, .. }: Stored<Clients>, number: u64) -> Result<Client, Abort> {
-    // Where a client lives that somebody registered for themselves often tells who that is.
+    // The URIs of a self-registered client often identify its owner.
     let is_own = old.dynamically_registered;
     let addresses = |uris: Vec<String>| if is_own { Vec::new() } else { uris };
     Ok(Client {

@@ -57,7 +57,7 @@ impl Narrowing {
     }
 }
 
-/// What a [`Comparator`](super::lifecycle::Comparator) returns.
+/// The result of a [`Comparator`](super::lifecycle::Comparator).
 type ComparisonResult = Result<Option<Narrowing>, Abort>;
 
 /// Joins the texts whose condition holds; `None` if none does.

@@ -26,7 +26,7 @@ pub(crate) fn user(states: &Comparison<'_>, change: &RowChange<Users>) -> Compar
         return Ok(None);
     };
     let is_reverted = |kind| !states.is_withdrawn(kind, realm, &Object::User(*id));
-    // Whoever reads the old mailbox can reset the password again.
+    // Anyone with access to the old mailbox can reset the password again.
     let lost_email = before.emails.iter().any(|old| after.emails.iter().all(|new| new.value != old.value));
     let lost_claims = has_lost(&before.assurance, &after.assurance)
         || has_lost(&before.roles, &after.roles)
