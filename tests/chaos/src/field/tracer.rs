@@ -43,6 +43,11 @@ impl Tracer {
         Ok(tracer)
     }
 
+    /// Whether a traced call has begun. It need not have returned.
+    pub(crate) fn has_seen_call(&self) -> bool {
+        std::fs::read(&self.log).is_ok_and(|log| log.contains(&b'('))
+    }
+
     /// Into how many calls something was injected so far.
     pub(crate) fn injected(&self) -> usize {
         let log = std::fs::read(&self.log).unwrap_or_default();

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::Result;
+use woad_tests::eventually;
 
 use crate::act::Act;
 use crate::cli::Profile;
@@ -12,11 +13,13 @@ use crate::scenario::Row;
 use crate::verdict::Must as _;
 use crate::world::Stage;
 
-/// Added to every flush just before the cut, so that a node that does not wait for it loses acknowledged writes. Only
-/// writes acknowledged within this time can be lost, and a busy machine acknowledges few.
-const SLOW: &str = "delay_enter=250000";
+/// Slow flushes let the cut fall between the write of an entry and its flush, while writes are still acknowledged.
+const SLOW: &str = "delay_enter=100000";
+/// No flush completes before the cut, so a node that does not wait for its flushes loses every write since they began to hang.
+const HANGING: &str = "delay_enter=60000000";
 const FLUSHES: &str = "fdatasync,fsync";
 const UNDER_WAY: Duration = Duration::from_millis(700);
+const FIRST_FLUSH: Duration = Duration::from_secs(20);
 
 pub(super) const ROWS: &[Row] = &[
     Row {
@@ -28,7 +31,7 @@ pub(super) const ROWS: &[Row] = &[
     },
     Row {
         ids: &["F05"],
-        name: "power cut of all nodes at once",
+        name: "power cut of all nodes at once: while flushes are slow, then while they hang",
         profile: Profile::Gate,
         stage: Stage::Three,
         play: Ok(|act| Box::pin(all(act))),
@@ -38,10 +41,16 @@ pub(super) const ROWS: &[Row] = &[
 impl Act {
     /// Cuts the power of these nodes in one moment, under load and with slow flushes, and starts them again.
     pub(crate) async fn cut_power(&mut self, places: &[usize]) -> Result<()> {
+        self.cut_power_during(places, SLOW).await
+    }
+
+    async fn cut_power_during(&mut self, places: &[usize], flush_delay: &str) -> Result<()> {
         let mut tracers = Vec::new();
         for place in places {
-            tracers.push(Tracer::attach(self.field.folder(), self.node(*place)?.process()?, FLUSHES, SLOW)?);
+            tracers.push(Tracer::attach(self.field.folder(), self.node(*place)?.process()?, FLUSHES, flush_delay)?);
         }
+        let is_flushing = async || tracers.iter().any(Tracer::has_seen_call).then_some(());
+        eventually("a flush is delayed", FIRST_FLUSH, is_flushing).await?;
         self.hold(UNDER_WAY).await;
         let disks = places.iter().map(|place| self.world.disk(*place)).collect::<Result<Vec<&Disk>>>()?;
         Disk::cut_power(&disks)?;
@@ -49,12 +58,12 @@ impl Act {
             // It may have ended by itself: its disk is gone.
             let _ = self.node(*place)?.kill_now();
         }
+        // A killed process does not exit while strace delays one of its calls.
+        drop(tracers);
         for place in places {
             self.node_mut(*place)?.exited().await?;
         }
-        let slowed: usize = tracers.iter().map(Tracer::injected).sum();
-        drop(tracers);
-        self.activated(if slowed > 0 { places.len() } else { 0 });
+        self.activated(places.len());
         for place in places {
             self.world.disk(*place)?.power_on()?;
             self.node_mut(*place)?.start(None)?;
@@ -81,5 +90,7 @@ async fn one(act: &mut Act) -> Result<()> {
 
 async fn all(act: &mut Act) -> Result<()> {
     let places = act.world.running();
-    act.cut_power(&places).await
+    act.cut_power(&places).await?;
+    act.flows().await.must("I14", "after the first power cut")?;
+    act.cut_power_during(&places, HANGING).await
 }
