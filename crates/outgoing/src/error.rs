@@ -55,6 +55,9 @@ pub enum FetchError {
     /// The answer is longer than allowed.
     #[error("the answer is larger than {0} KiB")]
     TooLarge(usize),
+    /// The caller cancelled the request before any of it was sent.
+    #[error("the request was cancelled before it was sent")]
+    Cancelled,
     /// It took longer than so many seconds.
     #[error("it took longer than {0} s")]
     TimedOut(u64),

@@ -1,5 +1,6 @@
 //! Requests by https to servers that others name.
 
+use std::future::ready;
 use std::io;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
@@ -92,9 +93,24 @@ impl Outgoing {
     /// # Errors
     /// See [`FetchError`].
     pub async fn call(&self, purpose: Purpose, call: Call<'_>) -> Result<Answer, FetchError> {
+        self.call_if(purpose, call, ready(true)).await
+    }
+
+    /// The same, if `is_still_wanted` holds. It is awaited after the wait for a slot and the TLS handshake, which can take seconds,
+    /// immediately before the first byte of the request is written.
+    ///
+    /// # Errors
+    /// [`FetchError::Cancelled`] if it does not hold; otherwise see [`FetchError`].
+    pub async fn call_if(
+        &self,
+        purpose: Purpose,
+        call: Call<'_>,
+        is_still_wanted: impl Future<Output = bool>,
+    ) -> Result<Answer, FetchError> {
         let Call { method, url, headers, body, longest, trust } = call;
         let (url, reading) = (Url::parse(url).map_err(|_| FetchError::Address)?, Reading::Whole(longest));
-        self.send(purpose, Asked { method, url: &url, headers, body, reading, succeeds: |_| true, trust }).await
+        let asked = Asked { method, url: &url, headers, body, reading, succeeds: |_| true, trust };
+        self.send_if(purpose, asked, is_still_wanted).await
     }
 
     /// A connection for another protocol than https, whose servers on the internet are asked at these ports. The caller limits
@@ -142,12 +158,26 @@ impl Outgoing {
     }
 
     async fn send(&self, purpose: Purpose, asked: Asked<'_>) -> Result<Answer, FetchError> {
+        self.send_if(purpose, asked, ready(true)).await
+    }
+
+    async fn send_if(
+        &self,
+        purpose: Purpose,
+        asked: Asked<'_>,
+        is_still_wanted: impl Future<Output = bool>,
+    ) -> Result<Answer, FetchError> {
         let longest = purpose.longest();
-        let answer = timeout(longest, self.exchange(purpose, asked)).await;
+        let answer = timeout(longest, self.exchange(purpose, asked, is_still_wanted)).await;
         answer.unwrap_or_else(|_| Err(FetchError::TimedOut(longest.as_secs())))
     }
 
-    async fn exchange(&self, purpose: Purpose, asked: Asked<'_>) -> Result<Answer, FetchError> {
+    async fn exchange(
+        &self,
+        purpose: Purpose,
+        asked: Asked<'_>,
+        is_still_wanted: impl Future<Output = bool>,
+    ) -> Result<Answer, FetchError> {
         let url = asked.url;
         let bare = url.username().is_empty() && url.password().is_none();
         let host = url.host().filter(|_| bare && url.scheme() == "https").ok_or(FetchError::Address)?;
@@ -161,7 +191,7 @@ impl Outgoing {
             Host::Ipv6(address) => ServerName::from(IpAddr::from(*address)),
         };
         let stream = TlsConnector::from(self.tls(asked.trust).await?).connect(name, stream).await?;
-        ask(stream, asked).await
+        if is_still_wanted.await { ask(stream, asked).await } else { Err(FetchError::Cancelled) }
     }
 
     /// The addresses of a host that may be reached. The name is not looked up again.

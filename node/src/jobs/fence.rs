@@ -1,4 +1,4 @@
-//! The only way from a job to a mail server, a webhook or a SCIM target: a permit for one request, issued after a quorum answered.
+//! The only way from a job to a mail server, a webhook or a SCIM target: every request needs the response of a quorum.
 
 use std::sync::Arc;
 
@@ -10,7 +10,7 @@ use woad_outgoing::{Answer, Call, FetchError, MailServer, Outgoing, Purpose};
 use super::Work;
 use crate::leadership::FenceError;
 
-/// The clients for other servers. They can be used only through a [`SendPermit`].
+/// The clients for other servers. They can be used only through a [`SendPermit`] or [`Work::call_if_current`].
 pub(super) struct Egress {
     mail: Option<MailServer>,
     outgoing: Arc<Outgoing>,
@@ -26,11 +26,6 @@ impl Egress {
 pub(super) struct SendPermit<'a>(&'a Egress);
 
 impl<'a> SendPermit<'a> {
-    /// Sends an HTTP request and returns the response, whatever its status.
-    pub(super) async fn call(self, purpose: Purpose, call: Call<'_>) -> Result<Answer, FetchError> {
-        self.0.outgoing.call(purpose, call).await
-    }
-
     /// Posts a webhook.
     pub(super) async fn post(self, url: &str, headers: HeaderMap, body: Bytes) -> Result<(), FetchError> {
         self.0.outgoing.post(Purpose::Webhooks, url, headers, body).await
@@ -50,6 +45,19 @@ impl Work {
     ) -> Result<(A, SendPermit<'_>), FenceError> {
         let answer = self.leadership.confirm(&self.request(), read).await?;
         Ok((answer, SendPermit(&self.post.egress)))
+    }
+
+    /// Sends a request whose order matters, and returns the response, whatever its status. Once the connection is established, a
+    /// quorum must confirm that this node leads and that `is_current` holds; otherwise the result is [`FetchError::Cancelled`].
+    /// A confirmation from before the connection could be older than the next leader's first request.
+    pub(super) async fn call_if_current(
+        &self,
+        purpose: Purpose,
+        call: Call<'_>,
+        is_current: impl FnMut(&View<'_>) -> Result<bool, Abort> + Send,
+    ) -> Result<Answer, FetchError> {
+        let is_confirmed = async { matches!(self.confirm(is_current).await, Ok((true, _))) };
+        self.post.egress.outgoing.call_if(purpose, call, is_confirmed).await
     }
 
     /// Runs a transaction that reserves a request for this process, and allows the request if it succeeded. No other node sends

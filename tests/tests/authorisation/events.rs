@@ -7,6 +7,8 @@ use std::time::Duration;
 use anyhow::{Context as _, Result, ensure};
 use futures::future::try_join_all;
 use serde_json::{Value, json};
+use tokio::io::copy_bidirectional;
+use tokio::net::{TcpListener, TcpStream};
 use woad_tests::{Foreign, Hook, Node, Scim, eventually, free_address, not_exercised, python, sized};
 
 use crate::world::{PATIENCE, World};
@@ -154,20 +156,33 @@ async fn a_hundred_who_take_one_name_make_one_event_and_its_signature_fits_no_ot
     world.cluster.finish().await
 }
 
+async fn relay(mut from: TcpStream, to: SocketAddr) -> std::io::Result<(u64, u64)> {
+    copy_bidirectional(&mut from, &mut TcpStream::connect(to).await?).await
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leader_without_a_quorum_sends_nothing() -> Result<()> {
-    let (mut world, at) = (World::new(3).await?, free_address()?);
+    let (mut world, at, hook_at) = (World::new(3).await?, free_address()?, free_address()?);
+    let hook = Hook::start(hook_at, &world.authority, world.folder.path(), Duration::ZERO).await?;
+    let proxy = TcpListener::bind(at).await?;
     webhook(&world, at)?;
-    create(&world, 0, "ann").await?.expect(201)?;
-    until(&world, "the webhook has failed", |receiver| receiver["state"] == "failing").await?;
     let leader = world.cluster.leader(&[0, 1, 2]).await?;
     world.place = leader;
+    create(&world, 0, "ann").await?.expect(201)?;
+
+    // The leader has connected while it had a quorum, and its TLS handshake completes only after it has lost it.
+    let (first, _) = tokio::time::timeout(PATIENCE, proxy.accept()).await??;
     let followers = || world.cluster.nodes.iter().filter(|node| node.place != leader);
     followers().try_for_each(Node::pause)?;
+    tokio::spawn(relay(first, hook_at));
+    tokio::spawn(async move {
+        while let Ok((next, _)) = proxy.accept().await {
+            tokio::spawn(relay(next, hook_at));
+        }
+    });
     let is_cut_off = async || (world.call("GET", "/receivers", &Value::Null).await.ok()?.status == 503).then_some(());
     eventually("the leader has no quorum", PATIENCE, is_cut_off).await?;
 
-    let hook = Hook::start(at, &world.authority, world.folder.path(), Duration::ZERO).await?;
     // Longer than the pause before the next attempt, and than a deposed leader keeps its jobs running.
     tokio::time::sleep(Duration::from_secs(4)).await;
     let sent = hook.requests();

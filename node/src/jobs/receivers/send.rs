@@ -5,7 +5,7 @@ use std::time::Duration;
 use axum::http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
 use axum::http::{HeaderMap, HeaderValue, Method};
 use woad_authorisation::event::Target;
-use woad_outgoing::{Answer, Call, Purpose, Trust};
+use woad_outgoing::{Answer, Call, FetchError, Purpose, Trust};
 
 use crate::jobs::Work;
 
@@ -58,9 +58,11 @@ pub(super) async fn send(
     headers: HeaderMap,
     body: String,
 ) -> Result<Answer, SendError> {
-    let Ok((true, permit)) = work.confirm(|view| target.is_current(view)).await else { return Err(SendError::Fenced) };
     let call = Call { method, url, headers, body: body.into(), longest: LONGEST, trust: Trust::default() };
-    permit.call(Purpose::Receivers, call).await.map_err(|error| error.to_string().into())
+    work.call_if_current(Purpose::Receivers, call, |view| target.is_current(view)).await.map_err(|error| match error {
+        FetchError::Cancelled => SendError::Fenced,
+        error => error.to_string().into(),
+    })
 }
 
 /// The status and first line of an answer; of a SCIM error, its detail.
