@@ -85,7 +85,9 @@ impl Follow {
             let leads = leadership.is_held();
             self.board.is_own.store(leads, Ordering::Relaxed);
             if !leads {
-                runner = None;
+                if let Some(runner) = runner.take().filter(|_| !self.knows_another_leader()) {
+                    runner.stop_and_ship_log();
+                }
                 if asked.is_none_or(|asked| asked.elapsed() >= ASK) {
                     asked = Some(Instant::now());
                     self.ask().await;
@@ -102,6 +104,10 @@ impl Follow {
             self.metrics.show(known.as_ref());
             self.source.keep_log(Some(keep(known.as_ref(), schedule.log_cap_bytes)));
         }
+    }
+
+    fn knows_another_leader(&self) -> bool {
+        self.member.health().leader.is_some_and(|leader| leader != self.member.control().status().node.0)
     }
 
     /// The schedule, and what is known of restore drills; `None`: they can't be read now.

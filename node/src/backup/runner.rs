@@ -30,7 +30,8 @@ pub(super) type Failure = Box<dyn std::error::Error + Send + Sync>;
 /// Runs one schedule until it is dropped.
 pub(super) struct Runner {
     pub(super) schedule: BackupSchedule,
-    _stop: DropGuard,
+    work: Arc<Work>,
+    stop: DropGuard,
 }
 
 pub(super) struct Work {
@@ -61,14 +62,22 @@ impl Runner {
         let stop = CancellationToken::new();
         let (kept, log) = (schedule.clone(), watch::Sender::default());
         let work = Arc::new(Work { source, store, control, leadership, schedule, cluster, node, board, log });
-        let until = stop.clone();
+        let (until, running) = (stop.clone(), Arc::clone(&work));
         tokio::spawn(async move {
             tokio::select! {
                 () = until.cancelled() => {}
-                () = work.run() => {}
+                () = running.run() => {}
             }
         });
-        Self { schedule: kept, _stop: stop.drop_guard() }
+        Self { schedule: kept, work, stop: stop.drop_guard() }
+    }
+
+    /// Stops the schedule, and ships the log once more in the background. For a leader that has lost its quorum: no other node may
+    /// be left to save its last entries.
+    pub(super) fn stop_and_ship_log(self) {
+        let Self { work, stop, .. } = self;
+        drop(stop);
+        tokio::spawn(async move { work.ship_unsaved().await });
     }
 }
 
@@ -82,7 +91,7 @@ impl Work {
     }
 
     /// Waits until a quorum confirms that this node leads and that the schedule is unchanged. If that stays untrue, the keeper stops
-    /// this runner. Precedes every backup, log segment and deletion at the backup target.
+    /// this runner. Precedes every full backup and deletion at the backup target.
     pub(super) async fn fence(&self) {
         loop {
             let request = Request::new("job:backup");

@@ -1,7 +1,12 @@
 //! The log between two full backups, saved in pieces.
+//!
+//! Segments need no confirmation by a quorum: they hold only committed entries, which every later leader has too, and segments may
+//! overlap. Without a quorum, this node's disk may be the only copy of the last acknowledged writes.
 
 use raft_store::backup::{LogCopy, LogError};
+use raft_store_core::{Freshness, Request};
 use woad_backup::{SegmentAbout, pack_segment};
+use woad_identity::settings;
 
 use super::copy;
 use super::place;
@@ -15,32 +20,44 @@ impl Work {
     pub(super) async fn ship_log(&self) {
         loop {
             tokio::time::sleep(self.ship_every()).await;
-            let saved = self.board.get().unwrap_or_default();
-            if saved.newest.is_none() {
-                continue;
-            }
-            let begun_ms = wall_ms();
-            match self.ship(saved.saved_index, saved.saved_ms.unwrap_or_default()).await {
-                Ok(()) => self.board.change(|status| {
-                    status.log_fault.clear();
-                    status.complete_ms = Some(begun_ms);
-                }),
-                Err(error) => {
-                    tracing::warn!(%error, place = self.schedule.to, "the log is not saved; it is tried again");
-                    self.board.change(|status| status.log_fault = error.to_string());
-                }
+            self.ship_unsaved().await;
+        }
+    }
+
+    /// Ships the entries that are not saved yet, if there is a backup that they follow.
+    pub(super) async fn ship_unsaved(&self) {
+        let saved = self.board.get().unwrap_or_default();
+        if saved.newest.is_none() {
+            return;
+        }
+        let begun_ms = wall_ms();
+        match self.ship(saved.saved_index, saved.saved_ms.unwrap_or_default()).await {
+            Ok(false) => {}
+            Ok(true) => self.board.change(|status| {
+                status.log_fault.clear();
+                status.complete_ms = Some(begun_ms);
+            }),
+            Err(error) => {
+                tracing::warn!(%error, place = self.schedule.to, "the log is not saved; it is tried again");
+                self.board.change(|status| status.log_fault = error.to_string());
             }
         }
     }
 
-    /// Ships everything after an entry.
-    async fn ship(&self, mut after: u64, mut time_ms: u64) -> Result<(), Failure> {
+    async fn is_schedule_current(&self) -> Result<bool, Failure> {
+        let request = Request::new("job:backup");
+        let current = self.store.view(&request, Freshness::Local, |view| Ok(settings::current(view)?.backup)).await?;
+        Ok(current.answer.as_ref() == Some(&self.schedule))
+    }
+
+    /// Ships everything after an entry. Returns `false` if it stopped early because the schedule has changed.
+    async fn ship(&self, mut after: u64, mut time_ms: u64) -> Result<bool, Failure> {
         // Also when there is nothing to ship: a disk that is gone is told before it is needed.
         let target = place::ready(&self.schedule).await?;
         loop {
             let piece = match self.source.log(after, SEGMENT).await {
                 Ok(Some(piece)) => piece,
-                Ok(None) => return Ok(()),
+                Ok(None) => return Ok(true),
                 Err(error @ LogError::Purged(_)) => {
                     let mut behind = None;
                     self.log.send_if_modified(|end| {
@@ -55,13 +72,16 @@ impl Work {
                 }
                 Err(error) => return Err(error.into()),
             };
+            // The local state is at least as new as the piece, so no entry goes to a target or recipient that was removed before it.
+            if !self.is_schedule_current().await? {
+                return Ok(false);
+            }
             let keys = place::keys(&self.source)?;
             let about = self.about(&piece, time_ms);
             (after, time_ms) = (about.last_index, about.last_ms);
             let (recipients, random) = (place::recipients(&self.schedule), copy::random()?);
             let pack = move || pack_segment(&keys, &recipients, about, &piece.plain, random);
             let segment = tokio::task::spawn_blocking(pack).await??;
-            self.fence().await;
             target.put_segment(&self.cluster, segment).await?;
             self.board.change(|status| {
                 if after > status.saved_index {

@@ -6,6 +6,7 @@ mod bucket;
 mod clocks;
 mod damaged;
 mod destroyed;
+mod lost_quorum;
 mod operator;
 mod places;
 #[expect(clippy::unwrap_used, reason = "as in the tests that it was written for")]

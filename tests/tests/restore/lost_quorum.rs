@@ -1,0 +1,31 @@
+//! The backups of a leader whose followers are gone.
+
+use anyhow::{Result, ensure};
+use woad_tests::{Cluster, Setup};
+
+use crate::operator::{self, all_saved, another_backup, done};
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leader_that_loses_its_quorum_saves_the_last_acknowledged_writes() -> Result<()> {
+    let folder = tempfile::tempdir()?;
+    let path = folder.path().join("backups");
+    let place = [operator::place(&path)?];
+    let mut cluster = Cluster::start(Setup::default()).await?;
+    cluster.show_complaints_only();
+    done(cluster.node(0)?, &["settings", "set", &format!("backup.to={}", place[0]), "backup.ship_log=1h"]).await?;
+    another_backup(cluster.node(0)?, &place, 0).await?;
+
+    let leader = cluster.leader(&[0, 1, 2]).await?;
+    let backed_up = cluster.node(leader)?.figure("applied").await?;
+    done(cluster.node(leader)?, &["realm", "create", "last", "--issuer", "https://last.example.org"]).await?;
+    let followers = [(leader + 1) % 3, (leader + 2) % 3];
+    for follower in followers {
+        cluster.node_mut(follower)?.kill().await?;
+    }
+    ensure!(all_saved(cluster.node(leader)?, &place).await? > backed_up);
+
+    for follower in followers {
+        cluster.node_mut(follower)?.start(None)?;
+    }
+    cluster.finish().await
+}
