@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::PathBuf;
 use std::process::Command;
-use std::time::Duration;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::{Value, json};
@@ -190,6 +190,13 @@ impl World {
         for (clock, seconds) in self.clocks.iter().zip([0, 0, 100]) {
             fs::write(clock, format!("{seconds:+}\n"))?;
         }
+        // An email that is stamped before cluster time has followed the clocks is too old to be sent, and does not wait.
+        let has_followed = async || {
+            let cluster_time =
+                UNIX_EPOCH + Duration::from_millis(self.cluster.node(0).ok()?.figure("clock_ms").await.ok()?);
+            (cluster_time + Duration::from_secs(60) > SystemTime::now()).then_some(())
+        };
+        eventually("cluster time follows the clocks", PATIENCE, has_followed).await?;
         // There is no mail server.
         let mail = json!({ "kind": "mail", "to": "ann@woad.test" });
         self.cluster.node(0)?.admin.post("/v1/cluster/messages", &mail).await?.expect(201)?;
