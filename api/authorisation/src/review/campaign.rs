@@ -44,7 +44,11 @@ pub fn create(tx: &mut Tx<'_>, realm: &RealmId, new: &NewReview, caller: &Caller
     let (name, now) = (text::trimmed(&new.name).to_owned(), tx.now().0);
     text::check(&name, 1, MAX_NAME).map_err(|fault| Refused::field("name", fault))?;
     if !(now + 1..=now + MAX_DAYS * DAY_MS).contains(&new.ends_ms) {
-        return Refused::field("ends_ms", format!("a campaign ends within the next {MAX_DAYS} days")).stop();
+        return Refused::field(
+            "ends_ms",
+            format!("the end must be in the future, and within the next {MAX_DAYS} days"),
+        )
+        .stop();
     }
     let (application, group) = match (&new.application, &new.group) {
         (Some(_), Some(_)) => {
@@ -106,7 +110,8 @@ pub struct ReviewView {
     pub application: Option<String>,
     /// The full name of the group whose members are.
     pub group: Option<String>,
-    /// `collecting`, `open`, `held`, `closed` or `cancelled`.
+    /// `collecting`, `open`, `held`, `closing` (its end has passed, and unanswered items are being revoked), `closed` or
+    /// `cancelled`.
     pub state: &'static str,
     /// Until when it takes answers, ms since 1970.
     pub ends_ms: u64,
@@ -138,6 +143,7 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Done<Vec<Revie
         let state = match row.opened_ms {
             _ if row.cancelled => "cancelled",
             _ if row.held != 0 => "held",
+            _ if row.ends_ms <= view.now().0 && row.withdraws_unanswered && row.closed_ms == 0 => "closing",
             _ if row.ends_ms <= view.now().0 => "closed",
             0 => "collecting",
             _ => "open",

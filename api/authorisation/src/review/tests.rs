@@ -124,6 +124,23 @@ fn a_campaign_that_would_withdraw_more_than_ten_is_held_until_it_is_extended() {
 }
 
 #[test]
+fn one_unanswered_role_of_a_group_with_more_than_ten_members_holds_a_campaign() {
+    for (members, state) in [(10, ("closed", 0)), (11, ("held", 1))] {
+        let world = World::new();
+        let group = world.group(1, "cms", None);
+        for member in world.crowd(members) {
+            world.join(member, group);
+        }
+        world.define("wiki/editor", &[]);
+        world.give("wiki/editor", woad_identity::role::Holder::Group(group));
+        world.campaign(Some("wiki"), None);
+        world.upkeep();
+        world.end_of_the_hour();
+        assert_eq!(world.state(), state);
+    }
+}
+
+#[test]
 fn only_administrators_cancel_a_campaign_and_it_then_withdraws_nothing() {
     let (world, members) = World::with_members(2);
     world.decided(|tx| group::add_manager(tx, &vo(), gid(1), BEN, &root()));
@@ -135,6 +152,21 @@ fn only_administrators_cancel_a_campaign_and_it_then_withdraws_nothing() {
     world.run(|tx| cancel(tx, &vo(), 1, &root())).unwrap();
     refused(world.answer((members[0], ""), false, &root()), "review-not-open");
     world.end_of_the_hour();
+    assert_eq!((world.state(), world.members()), (("cancelled", 0), 2));
+}
+
+#[test]
+fn a_campaign_that_is_still_revoking_can_be_cancelled() {
+    let (world, _) = World::with_members(3);
+    world.pass(Duration::from_secs(3600));
+    let mut progress = None;
+    while world.members() == 3 {
+        progress = world.memory.run(|tx| step(tx, &(vo(), 1), progress.as_ref(), &Caller::job("reviews"))).unwrap();
+    }
+    let review = world.look(|view| list(view, &vo(), &root())).unwrap().remove(0);
+    assert_eq!((review.state, review.can_control), ("closing", true));
+    world.run(|tx| cancel(tx, &vo(), 1, &root())).unwrap();
+    world.upkeep();
     assert_eq!((world.state(), world.members()), (("cancelled", 0), 2));
 }
 

@@ -31,9 +31,33 @@ enum Phase {
     /// Making the list.
     Collect(Cursor),
     /// Counting the unanswered items, after the end.
-    Count(Cursor, Tally),
+    Count(Cursor, UnansweredCount),
     /// Withdrawing them.
     Withdraw(Option<Cursor>),
+}
+
+/// The items of a campaign that nobody has answered.
+#[derive(Clone, Copy, Debug, Default)]
+struct UnansweredCount {
+    items: Tally,
+    /// The members of the groups among them, counted only until they are too many. A group's role is one item, however many users
+    /// would lose it.
+    group_members: usize,
+}
+
+impl UnansweredCount {
+    fn add(&mut self, view: &View<'_>, item: &Stored<ReviewItems>) -> Result<(), Abort> {
+        let is_unanswered = item.row.answer.is_empty();
+        self.items.add(Tally { all: 1, hit: usize::from(is_unanswered) });
+        if let (Holder::Group(group), true) = (item.key.2, is_unanswered && !self.has_too_many_members()) {
+            self.group_members += domain::group::members(view, &item.key.0, group, None, STEP)?.len();
+        }
+        Ok(())
+    }
+
+    const fn has_too_many_members(self) -> bool {
+        Tally { all: self.group_members, hit: self.group_members }.is_too_many()
+    }
 }
 
 /// The campaigns of all realms that need the job or an administrator.
@@ -113,11 +137,13 @@ fn cursor(item: &Stored<ReviewItems>) -> Cursor {
 fn count(
     tx: &mut Tx<'_>,
     review: Stored<Reviews>,
-    (after, mut tally): (Option<&Cursor>, Tally),
+    (after, mut unanswered): (Option<&Cursor>, UnansweredCount),
     caller: &Caller,
 ) -> Result<Option<Phase>, Abort> {
     let (page, kept_until_ms) = (items(tx, &review, after)?, review.row.ends_ms + KEPT_MS);
-    tally.add(Tally { all: page.len(), hit: page.iter().filter(|item| item.row.answer.is_empty()).count() });
+    for item in &page {
+        unanswered.add(Evaluated::of(tx).before(), item)?;
+    }
     // None of the writes here can fail with `Taken`: the tables have no unique index.
     for item in page.iter().filter(|item| item.row.kept_until_ms < kept_until_ms) {
         if let Some(Stored { key, row, .. }) = tx.get::<ReviewItems>(&item.key)? {
@@ -125,10 +151,11 @@ fn count(
         }
     }
     if let Some(last) = page.last().filter(|_| page.len() == STEP) {
-        return Ok(Some(Phase::Count(cursor(last), tally)));
+        return Ok(Some(Phase::Count(cursor(last), unanswered)));
     }
     let Stored { key, row, .. } = review;
-    let needs_approval = tally.is_too_many() || (row.restored && tally.hit != 0);
+    let tally = unanswered.items;
+    let needs_approval = tally.is_too_many() || unanswered.has_too_many_members() || (row.restored && tally.hit != 0);
     // Below this level a node of the earlier release may lead next, and would ignore the hold.
     if !(needs_approval && withdraws(&row) && !row.approved && tx.level() >= Level::RELEASE_0_4) {
         return Ok(Some(Phase::Withdraw(None)));
@@ -188,8 +215,8 @@ pub fn step(
     let phase = before.filter(|before| before.ends_ms == ends_ms).map(|before| &before.phase);
     let next = match (ends_ms <= tx.now().0, phase) {
         (true, Some(Phase::Withdraw(after))) => close(tx, review, after.as_ref(), caller)?,
-        (true, Some(Phase::Count(after, tally))) => count(tx, review, (Some(after), *tally), caller)?,
-        (true, _) => count(tx, review, (None, Tally::default()), caller)?,
+        (true, Some(Phase::Count(after, unanswered))) => count(tx, review, (Some(after), *unanswered), caller)?,
+        (true, _) => count(tx, review, (None, UnansweredCount::default()), caller)?,
         (false, _) if review.row.opened_ms != 0 => None,
         (false, Some(Phase::Collect(after))) => collect(tx, review, Some(after))?.map(Phase::Collect),
         (false, _) => collect(tx, review, None)?.map(Phase::Collect),

@@ -126,8 +126,14 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         }
         "delete" => {
             let words = [lang.with("panel-delete-title", "name", name), lang.text("panel-delete")];
-            return panel::confirm(&visitor, (AT, href(name)), words, &[lang.text("app-roles-delete-words")], name)
-                .await;
+            return panel::confirm(
+                &visitor,
+                (Place::Access, AT, href(name)),
+                words,
+                &[lang.text("app-roles-delete-words")],
+                name,
+            )
+            .await;
         }
         _ => Err(Faults::none()),
     };

@@ -113,7 +113,7 @@ async fn delete(visitor: &Visitor, id: &str) -> Result<Response, PageError> {
     let words: Vec<String> = words.into_iter().filter(|words| !words.is_empty()).collect();
     panel::confirm(
         visitor,
-        (AT, href(id)),
+        (Place::Access, AT, href(id)),
         [lang.text("organisations-delete-title"), lang.text("panel-delete")],
         &words,
         &count.to_string(),

@@ -210,7 +210,14 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
         }
         "delete" => {
             let words = [lang.with("panel-delete-title", "name", id), lang.text("panel-delete")];
-            return panel::confirm(&visitor, (AT, href(id)), words, &[lang.text("receivers-delete-words")], id).await;
+            return panel::confirm(
+                &visitor,
+                (Place::Access, AT, href(id)),
+                words,
+                &[lang.text("receivers-delete-words")],
+                id,
+            )
+            .await;
         }
         _ => {
             return draw(&visitor, if sent(&visitor, panel::ACT) == "new" { "" } else { id }, None, Faults::none())

@@ -107,7 +107,7 @@ pub(crate) fn tick(lang: Lang, id: &str, words: [&str; 2], is_ticked: bool) -> I
 /// Asks before something is deleted, and sends the same form again. `sure` is what they agree to.
 pub(crate) async fn confirm(
     visitor: &Visitor,
-    (action, back): (&str, String),
+    (place, action, back): (Place, &str, String),
     [title, submit]: [String; 2],
     words: &[String],
     sure: &str,
@@ -125,5 +125,5 @@ pub(crate) async fn confirm(
         back,
         ..Question::default()
     };
-    visitor.ask(Place::Access, question).await
+    visitor.ask(place, question).await
 }

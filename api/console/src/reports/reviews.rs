@@ -30,20 +30,24 @@ fn state(lang: Lang, one: &ReviewView) -> String {
     match one.state {
         "collecting" => lang.text("reviews-collecting"),
         "open" => lang.with("reviews-open", "time", moment::minute(lang, one.ends_ms).words),
-        "held" => lang.text("reviews-held"),
+        "held" => lang.with("reviews-held", "time", moment::minute(lang, one.ends_ms).words),
+        "closing" => lang.text("reviews-closing"),
         "cancelled" => lang.text("reviews-cancelled"),
         _ => lang.text("reviews-closed"),
     }
 }
 
+/// The group or application that is reviewed.
+fn subject(lang: Lang, one: &ReviewView) -> String {
+    one.group.as_ref().or(one.application.as_ref()).cloned().unwrap_or_else(|| lang.text("app-roles-title"))
+}
+
 fn of_all(visitor: &Visitor, all: &[ReviewView], manages: bool) -> Panel {
     let lang = visitor.lang();
     let row = |one: &ReviewView| {
-        let about =
-            one.group.as_ref().or(one.application.as_ref()).cloned().unwrap_or_else(|| lang.text("app-roles-title"));
         vec![
             Cell::link(format!("{} ({})", one.name, one.id), href(&one.id.to_string())),
-            about.into(),
+            subject(lang, one).into(),
             state(lang, one).into(),
         ]
     };
@@ -104,8 +108,9 @@ async fn draw(visitor: &Visitor, id: &str, faults: Faults) -> Result<Response, P
             let [kind, holder, whom, role, answer] =
                 ["holder", "id", "name", "role", "answer"].map(|column| cell_of(&items, row, column));
             let fields = [(if kind == "user" { "user" } else { "group" }, holder.as_str()), ("role", role.as_str())];
+            let is_own = visitor.caller.person().is_some_and(|visitor| visitor.to_string() == holder);
             let offered = [
-                ("reviews-keep", "keep", answer.is_empty()),
+                ("reviews-keep", "keep", answer.is_empty() && !is_own),
                 ("app-roles-withdraw", "withdraw", answer != "withdrawn"),
             ];
             let offered = offered.into_iter().filter(|(.., is_offered)| *is_offered);
@@ -119,9 +124,10 @@ async fn draw(visitor: &Visitor, id: &str, faults: Faults) -> Result<Response, P
         let mut parts = panel::shown(lang, &items, same, one.answers.then_some(&buttons));
         parts.push(file::links(lang, AT, &[("name", id)]));
         parts.splice(0..0, controls(visitor, one));
-        let notes = [state(lang, one)]
+        let will_revoke = one.withdraw_unanswered && matches!(one.state, "collecting" | "open");
+        let notes = [subject(lang, one), state(lang, one)]
             .into_iter()
-            .chain(one.withdraw_unanswered.then(|| lang.text("reviews-withdraws")))
+            .chain(will_revoke.then(|| lang.text("reviews-withdraws")))
             .collect();
         Panel {
             title: one.name.clone(),
@@ -178,19 +184,16 @@ async fn extend(visitor: &Visitor, number: u64) -> Result<Response, PageError> {
 async fn conclude(visitor: &Visitor, number: u64, approves: bool) -> Result<Response, PageError> {
     let (id, lang) = (number.to_string(), visitor.lang());
     if !visitor.is_sure(&id) {
-        let [title, words] = if approves {
-            ["reviews-approve", "reviews-approve-words"]
+        let all = panel::look(visitor, |view| review::list(view, visitor.realm(), &visitor.caller)).await?;
+        let one = all.unwrap_or_default().into_iter().find(|one| one.id == number);
+        let one = one.ok_or_else(|| visitor.visit.fail(PageFault::NotFound))?;
+        let (title, effect) = if approves {
+            (lang.text("reviews-approve"), lang.with("reviews-approve-words", "count", one.held))
         } else {
-            ["reviews-cancel", "reviews-cancel-words"]
+            (lang.text("reviews-cancel"), lang.text("reviews-cancel-words"))
         };
-        return panel::confirm(
-            visitor,
-            (AT, href(&id)),
-            [title, title].map(|key| lang.text(key)),
-            &[lang.text(words)],
-            &id,
-        )
-        .await;
+        let words = [format!("{} ({})", one.name, subject(lang, &one)), effect];
+        return panel::confirm(visitor, (Place::Reports, AT, href(&id)), [title.clone(), title], &words, &id).await;
     }
     let act = if approves { review::approve } else { review::cancel };
     let done = panel::change(visitor, |tx| act(tx, visitor.realm(), number, &visitor.caller)).await?;

@@ -125,9 +125,10 @@ async fn a_held_review_is_on_the_dashboard_and_is_approved_extended_or_cancelled
     assert!(send(&[("act", "extend"), ("name", "1"), ("ends", "2020-01-01")]).await.says("after the current end"));
     let extended = send(&[("act", "extend"), ("name", "1"), ("ends", "2027-03-01")]).await;
     assert!(ada.get(extended.location()).await.says("Open until"));
-    for (act, number, question, state) in
-        [("cancel", "1", "revokes nothing more", "Cancelled"), ("approve", "2", "is revoked", "Ended")]
-    {
+    for (act, number, question, state) in [
+        ("cancel", "1", "revokes nothing more", "Cancelled"),
+        ("approve", "2", "is revoked. Unanswered entries:", "is being revoked"),
+    ] {
         assert!(send(&[("act", act), ("name", number)]).await.says(question));
         let done = send(&[("act", act), ("name", number), ("sure", number)]).await;
         assert!(ada.get(done.location()).await.says(state));
