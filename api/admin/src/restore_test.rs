@@ -128,7 +128,8 @@ vo.delete | DELETE /vos/desk | /vos 15001 | VO desk: deleted
 
 /// Events that need a browser, a client, a job or a second state of the same record. The tests in `woad_identity::restore` have
 /// the effects of these on the stored records.
-const IN_THE_DOMAIN: &str = "audit.erase client.end_tokens client.expire client.remove_owner client.rotate_secret client.set_token
+const IN_THE_DOMAIN: &str = "app_role.turn_down group_request.refuse
+    audit.erase client.end_tokens client.expire client.remove_owner client.rotate_secret client.set_token
     code.reuse consent.give consent.remove device_code.reuse idm.sync invitation.accept invitation.allow invitation.send_again
     realm.end_tokens refresh.reuse refresh.revoke registration.offer registration.refuse registration.send_again rules.ask_again
     rules.touch rules.update settings.roll_back settings.update token.revoke user.add_factor user.end_access user.remove_factor
@@ -357,4 +358,82 @@ async fn a_role_keeps_its_extension_until_an_operator_applies_or_drops_the_earli
         assert_eq!(access().await, [keeps_roles, keeps_roles, false], "{decision}");
         assert_eq!(new.get("/v1/cluster").await.json()["held_end_dates"], 0);
     }
+}
+
+#[tokio::test]
+async fn a_user_with_a_role_stays_no_longer_than_the_last_state_allowed() {
+    const END: u64 = 1_800_000_001_000;
+    const LATER: u64 = END + 9_000;
+    let dates = |user: &str, end: u64| {
+        format!(
+            "PUT /groups/name:desk/members/name:{user} {{\"ends_ms\":{end}}}\n\
+             PUT /users/name:{user}/end-time {{\"end_time_ms\":{end}}}"
+        )
+    };
+    let past = World::with_realm().await;
+    past.run("POST /groups {\"full_name\":\"desk\"}\nPOST /roles {\"role\":\"auditor\",\"group\":\"desk\"}").await;
+    for user in ["ann", "bob"] {
+        past.run(&format!("POST /users {{\"user_name\":\"{user}\"}}\n{}", dates(user, END))).await;
+    }
+    let last = past.fork(None).await;
+    last.run(&dates("bob", LATER)).await;
+
+    let new = past.restore(&last, true).await;
+    let ends = async |user: &str| {
+        let roles = new.request(&format!("GET /reports/access?user={user}")).await.text;
+        let account = new.request(&format!("GET /users/name:{user}")).await.json();
+        (roles.contains("\"auditor\""), account["end_time_ms"].as_u64())
+    };
+    new.store.set_now(raft_store_core::Timestamp(END + 1));
+    assert_eq!([ends("ann").await, ends("bob").await], [(false, Some(END)), (true, Some(LATER))]);
+    let held = new.request("GET /held-end-dates").await.json();
+    let held: Vec<_> =
+        held["held"].as_array().unwrap().iter().map(|one| json!([one["user_name"], one["extended_ms"]])).collect();
+    assert_eq!(held, [json!(["bob", LATER]), json!(["bob", LATER])]);
+    new.run("POST /held-end-dates/apply").await;
+    assert_eq!(ends("bob").await, (false, Some(END)));
+}
+
+#[tokio::test]
+async fn a_denial_that_was_brought_forward_is_listed() {
+    let past = restore_point().await;
+    past.run("PUT /groups/name:banned/members/name:bob {\"starts_ms\":1900000000000}").await;
+    past.run(r#"POST /application-roles/assignments {"role":"wiki/muted","user":"ann","starts_ms":1900000000000}"#)
+        .await;
+    let last = past.fork(None).await;
+    last.run("PUT /groups/name:banned/members/name:bob {\"starts_ms\":1850000000000}").await;
+    last.run(r#"POST /application-roles/assignments {"role":"wiki/muted","user":"ann"}"#).await;
+    let reverted = json!(past.restore(&last, true).await.reverted().await).to_string();
+    for change in ["a longer membership in banned", "granted wiki/muted for longer"] {
+        assert!(reverted.contains(change), "{change}: {reverted}");
+    }
+}
+
+#[tokio::test]
+async fn restrictions_are_listed_even_if_the_user_client_or_group_was_deleted_afterwards() {
+    let past = restore_point().await;
+    past.run("PUT /groups/name:gone/members/name:bob\nPUT /groups/name:staff/members/name:dan").await;
+    let last = past.fork(None).await;
+    last.run(
+        r#"
+DELETE /groups/name:staff/members/name:dan
+PATCH /users/name:dan {"emails":[{"value":"dan@example.org","primary":true}]}
+DELETE /users/name:dan
+PATCH /clients/old {"scope":"profile"}
+DELETE /clients/old
+DELETE /groups/name:gone/members/name:bob
+DELETE /groups/name:gone
+"#,
+    )
+    .await;
+    let reverted = past.restore(&last, true).await.reverted().await;
+    let is_listed = |user: Option<&str>, parts: &[&str]| {
+        let mut changes = reverted.iter().filter(|one| one["user_name"].as_str() == user);
+        changes.any(|one| parts.iter().all(|part| one["change"].as_str().unwrap().contains(part)))
+    };
+    for change in ["emails", "removed from staff"] {
+        assert!(is_listed(Some("dan"), &["before the deletion", change]), "{reverted:?}");
+    }
+    assert!(is_listed(None, &["client old: before the deletion", "scope"]), "{reverted:?}");
+    assert!(is_listed(Some("bob"), &["removed from gone"]), "{reverted:?}");
 }

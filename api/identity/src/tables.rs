@@ -142,7 +142,7 @@ tables! {
     // With the invited address, until somebody has joined or the invitation has ended.
     148 INVITATIONS: invitation::Invitations => Passing, [Repeat], Omit, OmittedForGroups;
     149 GROUP_REQUESTS: group_request::GroupRequests => Removed(1, group_request::purge),
-        [RollBack], Omit, OmittedForUsers;
+        [List(groups::request)], Omit, OmittedForUsers;
     // It also names some members, until all are told that their membership ends.
     155 END_NOTICES: group_request::EndNotices => Cursor, [RollBack], Omit, Unrelated;
     150 LETTER_TEXTS: letter_text::LetterTexts => Nobody, [RollBack], Omit, Unrelated;
@@ -183,7 +183,7 @@ tables! {
     174 ROLE_ASSIGNMENTS: app_role::Assignments => Removed(1, app_role::purge),
         [Repeat, List(groups::assignment), Hold(hold::APP_ROLES)], Keep, OmittedForUsers;
     // For a week, with who proposed it.
-    175 ROLE_PROPOSALS: app_role::Proposals => Passing, [RollBack], Omit, OmittedForUsers;
+    175 ROLE_PROPOSALS: app_role::Proposals => Passing, [List(groups::proposal)], Omit, OmittedForUsers;
     176 POLICY_SETS: policy_set::PolicySets => Nobody, [List(policies::policy_set)], Omit, Unrelated;
     177 POLICY_VERSIONS: policy_set::PolicyVersions => Nobody, [RollBack], Omit, Unrelated;
     // A policy may keep a deleted user's id, which no longer resolves. It is free text, so no scrubbed copy has it.

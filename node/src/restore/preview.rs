@@ -3,6 +3,7 @@
 use std::io::{self, Write};
 
 use raft_store_core::{Level, Revision, Timestamp};
+use woad_backup::{Catalogue, Life};
 use woad_identity::restore::{RestorePlan, Restriction, summary};
 
 use super::RestoreArgs;
@@ -40,6 +41,22 @@ pub(super) fn write_level(level: Level, out: &mut impl Write) -> io::Result<()> 
         level.0,
         Level::SUPPORTED.0
     )
+}
+
+/// Warns of other clusters with newer backups at the same target: an earlier restore of `restored` may have created them.
+pub(super) fn write_newer_clusters(catalogue: &Catalogue, restored: &Life, out: &mut impl Write) -> io::Result<()> {
+    for other in &catalogue.lives {
+        if let Some(until) = other.restorable_until().filter(|until| Some(*until) > restored.restorable_until()) {
+            writeln!(
+                out,
+                "\nWarning: cluster {} has newer backups here, up to {}. If it was restored from this cluster, its revocations are \
+                 neither repeated nor listed: restore with its recovery bundle instead.",
+                other.cluster,
+                utc(until)
+            )?;
+        }
+    }
+    Ok(())
 }
 
 fn write_reverted(reverted: &[Restriction], limit: usize, out: &mut impl Write) -> io::Result<()> {
@@ -104,6 +121,7 @@ pub(super) fn write_plan(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::backup::testing::saved;
 
     fn written(write: impl FnOnce(&mut Vec<u8>) -> io::Result<()>) -> String {
         let mut out = Vec::new();
@@ -115,6 +133,17 @@ mod tests {
     fn only_a_restore_of_an_earlier_level_warns_that_it_finalises_the_upgrade() {
         assert!(written(|out| write_level(Level::PEOPLE, out)).contains("raises the cluster level from 3 to"));
         assert_eq!(written(|out| write_level(Level::SUPPORTED, out)), "");
+    }
+
+    #[tokio::test]
+    async fn only_newer_backups_of_another_cluster_are_warned_of() {
+        let old = saved(&[(10, 1_000)], &[(11, 30, 3_000)]).await;
+        let mut new = saved(&[(40, 5_000)], &[]).await;
+        new.cluster = "successor".into();
+        let catalogue = Catalogue { lives: vec![old.clone(), new.clone()] };
+        let warning = written(|out| write_newer_clusters(&catalogue, &old, out));
+        assert!(warning.contains("cluster successor has newer backups here"), "{warning}");
+        assert_eq!(written(|out| write_newer_clusters(&catalogue, &new, out)), "");
     }
 
     #[test]

@@ -240,8 +240,8 @@ pub(super) fn tell(summary: &ScrubSummary, has_password: bool, out: &mut impl Wr
     };
     writeln!(
         out,
-        "\nThe copy for tests has as many people in the same groups, as person-1, person-2 and so on. Ids of records stay, which \
-         whoever knows the cluster can compare, and so do names of groups, roles and scopes."
+        "\nThe copy for tests has the same users in the same groups, renamed to person-1, person-2 and so on. Names of groups, \
+         roles and scopes stay. So do record IDs, by which anyone with access to the original cluster can identify users."
     )?;
     write_names("Unchanged", &summary.kept, out)?;
     write_names("Without personal data, free text, secrets and keys", &summary.rewritten, out)?;

@@ -73,7 +73,7 @@ struct HeldView {
     /// The role that ends.
     #[serde(skip_serializing_if = "Option::is_none")]
     role: Option<String>,
-    /// The later end that the role was given after the restore point, and that applies meanwhile; absent: it has none.
+    /// The later end date that was set after the restore point, and that applies meanwhile; absent: none applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     extended_ms: Option<u64>,
     end_ms: u64,
@@ -91,7 +91,7 @@ impl HeldView {
             group: group.map(|group| group.to_string()),
             group_name: group.map(|group| seen.full_name(group)).transpose()?.flatten(),
             role: None,
-            extended_ms: None,
+            extended_ms: Some(held.row.extended_ms).filter(|end| *end != 0),
             end_ms: held.row.end_ms,
             held_ms: held.row.held_ms,
         })

@@ -78,8 +78,8 @@ pub(super) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Fa
         let at = copy.report.get("time_ms").and_then(Value::as_u64).unwrap_or_default();
         match extracted.map_err(broken) {
             Ok((exported, left_out)) => {
-                let omitted = omitted(&copy.report, &realm, args.wanted());
-                Ok((exported, left_out, omitted, at, is_deleted(&copy.operator, &realm, &args, &ids).await))
+                let warnings = warnings(&copy.report, &realm, args.wanted());
+                Ok((exported, left_out, warnings, at, is_deleted(&copy.operator, &realm, &args, &ids).await))
             }
             Err(failure) if failure.is_kind("no-such-group") || failure.is_kind("no-such-user") => {
                 Err(Failure::Backup(missing(&copy.operator, &realm, args.wanted(), at).await))
@@ -89,7 +89,7 @@ pub(super) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Fa
     });
     let extracted = extracted.await;
     let flushed = file.as_ref().map_or(Ok(()), std::fs::File::sync_all);
-    let (exported, left_out, omitted, at, was_deleted) = extracted.inspect_err(|_| {
+    let (exported, left_out, warnings, at, was_deleted) = extracted.inspect_err(|_| {
         if !is_stdout {
             // We created it, and what is in it is not whole.
             let _ = std::fs::remove_file(&args.out);
@@ -104,8 +104,8 @@ pub(super) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Fa
         exported.managers,
         units::moment(at).unwrap_or_default()
     ));
-    if !omitted.is_empty() {
-        note(&format!("not in the file, though the realm has such records: {}", omitted.join(", ")));
+    for warning in &warnings {
+        note(warning);
     }
     if left_out > 0 {
         note(&format!(
@@ -119,6 +119,25 @@ pub(super) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Fa
         note(&format!("to bring it back: woadctl import --file {}", args.out.display()));
     }
     Ok(())
+}
+
+/// The ways in which the file may differ from what the operator expects.
+fn warnings(report: &Value, realm: &str, wanted: Wanted<'_>) -> Vec<String> {
+    let (omitted, mut warnings) = (omitted(report, realm, wanted), Vec::new());
+    if !omitted.is_empty() {
+        warnings.push(format!("not in the file, though the realm has such records: {}", omitted.join(", ")));
+    }
+    if ["repeated", "reverted"]
+        .iter()
+        .any(|count| report.get(count).and_then(Value::as_u64).is_some_and(|count| count > 0))
+    {
+        warnings.push(
+            "access was narrowed after that time. Memberships that were removed since are in the file, unless their group has a \
+             role; woad restore without --yes lists both kinds"
+                .to_owned(),
+        );
+    }
+    warnings
 }
 
 /// The kinds of records that belong to users or groups and are not extracted, as the restore has reported them.

@@ -50,9 +50,9 @@ fn table(held: &[Value]) -> String {
             (None, Some(_)) => format!("member of {}", group(one)),
             (None, None) => "account".to_owned(),
         };
-        vec![cell(one, user), what, cell(one, "end_ms")]
+        vec![cell(one, user), what, cell(one, "end_ms"), cell(one, "extended_ms")]
     };
-    columns(&["USER NAME", "WHAT ENDS", "END"], &held.iter().map(row).collect::<Vec<_>>())
+    columns(&["USER NAME", "WHAT ENDS", "END", "ENDS MEANWHILE"], &held.iter().map(row).collect::<Vec<_>>())
 }
 
 fn group(one: &Value) -> String {

@@ -7,8 +7,10 @@ use raft_store_core::{Abort, Read, Revision, Timestamp, View};
 use serde_json::Value;
 
 use super::compare::{Loss, ended_invitations, is_invitation_ended, losses};
+use super::distrust::PasswordReset;
 use super::kind::{self, Kind};
 use super::repeat::{is_role_deleted, left, lost_includes};
+use super::restriction::ChangesBeforeDeletion;
 use super::withdrawal::{Object, Withdrawal, Withdrawals};
 use crate::app_role::Assignments;
 use crate::client::registration::ClientOwners;
@@ -42,6 +44,8 @@ pub struct Collector<'a> {
     past: &'a View<'a>,
     last: &'a View<'a>,
     found: Vec<Withdrawal>,
+    before_deletion: ChangesBeforeDeletion,
+    password_resets: Vec<PasswordReset>,
     /// The realms that events named, and whether they exist at the point.
     realms: BTreeMap<Arc<str>, Option<RealmId>>,
     /// Each author's name once.
@@ -79,7 +83,16 @@ impl<'a> Collector<'a> {
     #[must_use]
     pub fn new(past: &'a View<'a>, last: &'a View<'a>) -> Self {
         let (realms, authors, incomplete) = (BTreeMap::new(), BTreeSet::new(), BTreeSet::new());
-        Self { past, last, found: Vec::new(), realms, authors, incomplete }
+        Self {
+            past,
+            last,
+            found: Vec::new(),
+            before_deletion: ChangesBeforeDeletion::default(),
+            password_resets: Vec::new(),
+            realms,
+            authors,
+            incomplete,
+        }
     }
 
     /// Takes the next event.
@@ -100,6 +113,13 @@ impl<'a> Collector<'a> {
             Err(_) if event.chain.is_empty() => return Ok(()),
             Err(_) => return Err(Abort::corrupt("audit event")),
         };
+        if let (name, Some(realm)) = self.realm(event.chain)? {
+            self.before_deletion.add(self.past, self.last, &realm, &body)?;
+            if let Some(user) = PasswordReset::user_of(&body) {
+                let author = self.author(Some(&realm), &body.actor)?;
+                self.password_resets.push(PasswordReset { author, realm: name, user });
+            }
+        }
         let (kinds, gives_back) = kind::of_event(&body.what, &body.changes);
         for kind in kinds {
             let object = match Object::parse(kind, &body.object, &body.changes) {
@@ -315,6 +335,8 @@ impl<'a> Collector<'a> {
                 }
             }
         }
-        Ok(Withdrawals::of(self.found))
+        let mut withdrawals = Withdrawals::of(self.found);
+        (withdrawals.before_deletion, withdrawals.password_resets) = (self.before_deletion, self.password_resets);
+        Ok(withdrawals)
     }
 }

@@ -2,15 +2,17 @@
 
 use raft_store_core::{Read as _, Tx, TxDecision};
 
-use super::testing::{begin, found, hashed, is_password, kinds, point, repeat_all, world};
+use super::testing::{begin, found, hashed, is_password, kinds, plan, point, repeat_all, restore, sync, world};
 use super::*;
-use crate::Kid;
 use crate::authorize::testing::{ANNA, Flow};
 use crate::client::{self, AuthMethod, ClientPatch, ClientSecret, SecretEnds};
 use crate::keys::{GeneratedKey, KeyState, SigningAlg, SigningKeys, generate};
+use crate::link::{self, LinkKind};
+use crate::opaque::TokenHash;
 use crate::password;
 use crate::session::testing::person;
 use crate::testing::{SECRET, World, id, root, vo};
+use crate::{Caller, Kid};
 
 fn new_key(kid: &str) -> GeneratedKey {
     generate(SigningAlg::Es256, Kid::parse(kid).unwrap()).unwrap()
@@ -130,4 +132,54 @@ fn the_refresh_token_that_a_client_holds_now_goes_on_working() {
     assert_eq!(taken, Ok(1), "the other was not used");
     assert!(flow.refresh("web", &held).is_ok() && flow.refresh("app", &untouched).is_ok());
     assert!(flow.refresh("web", &old).is_err());
+}
+
+#[test]
+fn credentials_that_a_left_out_author_changed_are_not_copied() {
+    let last = world();
+    person(&last, ANNA, "anna", Some(&hashed("leaked")));
+    let past = point(&last);
+    let secrets = [2, 3].map(|byte| ClientSecret::from_random(&[byte; 64]));
+    for (caller, password, secret) in [(root(), "fresh", &secrets[0]), (sync(), "planted", &secrets[1])] {
+        last.decided(|tx| password::set(tx, &vo(), ANNA, &hashed(password), &caller)).unwrap();
+        last.decided(|tx| client::rotate_secret(tx, &vo(), &id("robot"), secret, SecretEnds::Secret, &caller)).unwrap();
+    }
+    let mut withdrawals = found(&past, &last);
+    withdrawals.without_author("sync").unwrap();
+
+    let listed: Vec<String> =
+        plan(&past, &last, withdrawals.clone()).reverted.into_iter().map(|one| one.change).collect();
+    assert_eq!(
+        listed,
+        [
+            "a left-out author may have set the password, so it is removed",
+            "client robot: a left-out author may have set its credentials, so they are removed"
+        ]
+    );
+    let new = restore(&past, &last, withdrawals);
+    assert!(!["leaked", "fresh", "planted"].iter().any(|password| is_password(&new, ANNA, password)));
+    for secret in [SECRET, secrets[0].reveal(), secrets[1].reveal()] {
+        assert!(new.present("robot", Some(secret), AuthMethod::ClientSecretBasic).is_err());
+    }
+}
+
+#[test]
+fn neither_a_link_nor_a_successor_of_a_client_lets_a_left_out_author_plant_a_credential() {
+    let last = world();
+    person(&last, ANNA, "anna", Some(&hashed("old")));
+    let past = point(&last);
+    let (hash, lifetime) = (TokenHash::of(b"link"), std::time::Duration::from_secs(60));
+    last.decided(|tx| link::create(tx, &vo(), ANNA, LinkKind::FirstAdministrator, (hash, lifetime), &sync())).unwrap();
+    last.decided(|tx| link::redeem(tx, &vo(), &hash, &hashed("planted"), &Caller::anonymous(None, "r2"))).unwrap();
+    let secret = ClientSecret::from_random(&[2; 64]);
+    last.decided(|tx| client::rotate_secret(tx, &vo(), &id("robot"), &secret, SecretEnds::Secret, &root())).unwrap();
+    last.decided(|tx| client::delete(tx, &vo(), &id("robot"), &sync())).unwrap();
+    // The successor has the secret `SECRET`.
+    last.client("robot", "openid", ClientPatch::default());
+
+    let mut withdrawals = found(&past, &last);
+    withdrawals.without_author("sync").unwrap();
+    let new = restore(&past, &last, withdrawals);
+    assert!(!is_password(&new, ANNA, "planted"));
+    assert!(new.present("robot", Some(SECRET), AuthMethod::ClientSecretBasic).is_err());
 }

@@ -3,23 +3,20 @@
 //! The end of an account or of a membership that lies after the point may have been put off in what was lost. If it
 //! counted, people would lose their access on a date that nobody means any more. So it is moved to a list, and an operator
 //! puts it back or drops it. Roles have a list of their own ([`HeldRoleEnds`]).
-
-use std::collections::VecDeque;
+//!
+//! The dates of a user who has a role also limit that role, so they follow the rule for roles: they are held only if they were
+//! extended after the restore point, and the extension applies meanwhile.
 
 use raft_store_core::{Abort, Level, Read, Set, SetId, Stored, Table, TableId, Through, Tx, TxDecision, View};
 use serde_json::{Value, json};
 
 use super::role_ends::HeldRoleEnds;
-use super::walk::Walk;
 use crate::access::{self, Allowed, Caller, Right};
 use crate::domain_error::{Class, Refusal};
 use crate::group::{self, MemberError, Membership, Memberships, ROOT, Span};
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::user::{self, Provenance, Status, StatusError, Users};
+use crate::user::{self, Provenance, StatusError};
 use crate::{Decided, refuse, tables};
-
-/// Mutations that one transaction of [`hold_end_dates`] makes at most, of the 512 that it may.
-const MOST_MUTATIONS: usize = 400;
 
 /// An end date that does not count for now.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
@@ -30,6 +27,9 @@ pub struct HeldEndDate {
     /// Since when it does not count, cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub held_ms: u64,
+    /// The end date that applies meanwhile; zero: none. Written from cluster level 4 on.
+    #[prost(uint64, tag = "3")]
+    pub extended_ms: u64,
 }
 
 /// Held dates by realm, person and group. The group is [`ROOT`] for the end of the account itself.
@@ -73,144 +73,7 @@ pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize
     Ok(found.len().min(limit))
 }
 
-/// A date to hold.
-#[derive(Clone, Debug)]
-pub enum EndDate {
-    /// The end of an account.
-    Account {
-        /// The person.
-        user: (RealmId, UserId),
-        /// When it ends, cluster time in ms.
-        end_ms: u64,
-        /// How many mutations holding it makes.
-        mutations: usize,
-    },
-    /// The end of a membership.
-    Membership(Stored<Memberships>),
-}
-
-impl EndDate {
-    const fn mutations(&self) -> usize {
-        match self {
-            Self::Account { mutations, .. } => *mutations,
-            // The record, its index entry, two sets, and what is held.
-            Self::Membership(_) => 5,
-        }
-    }
-}
-
-/// Finds the end dates that lie after the point.
-pub struct EndDates<'a> {
-    past: &'a View<'a>,
-    people: Walk<Users>,
-    memberships: Walk<Memberships>,
-    found: VecDeque<EndDate>,
-}
-
-impl<'a> EndDates<'a> {
-    /// `past` is the state at the point. Its time must be that of the point: memberships that have ended are not seen.
-    #[must_use]
-    pub const fn new(past: &'a View<'a>) -> Self {
-        Self { past, people: Walk::new(), memberships: Walk::new(), found: VecDeque::new() }
-    }
-
-    /// Only those of accounts.
-    pub(super) fn of_accounts(past: &'a View<'a>) -> Self {
-        Self { memberships: Walk::skipped(), ..Self::new(past) }
-    }
-
-    /// Only those of memberships.
-    pub(super) fn of_memberships(past: &'a View<'a>) -> Self {
-        Self { people: Walk::skipped(), ..Self::new(past) }
-    }
-
-    /// The dates for the next transaction with [`hold_end_dates`]; `None`: there are no more.
-    ///
-    /// # Errors
-    /// When storage fails.
-    pub fn next_step(&mut self) -> Result<Option<Vec<EndDate>>, Abort> {
-        let (mut step, mut mutations) = (Vec::new(), 0);
-        loop {
-            while let Some(date) = self.found.pop_front() {
-                if mutations + date.mutations() > MOST_MUTATIONS && !step.is_empty() {
-                    self.found.push_front(date);
-                    return Ok(Some(step));
-                }
-                mutations += date.mutations();
-                step.push(date);
-            }
-            if !self.look_further()? {
-                return Ok(Some(step).filter(|step| !step.is_empty()));
-            }
-        }
-    }
-
-    /// Reads the next rows; `false` after the last.
-    fn look_further(&mut self) -> Result<bool, Abort> {
-        let now = self.past.now().0;
-        if let Some(people) = self.people.next(self.past)? {
-            let deleting = Status::Deleting.stored();
-            let ending = people.into_iter().filter(|one| one.row.end_time_ms > now && one.row.status != deleting);
-            self.found.extend(ending.map(|one| EndDate::Account {
-                end_ms: one.row.end_time_ms,
-                // The record, the set of administrators, one set for each address, and what is held.
-                mutations: 3 + one.row.emails.len(),
-                user: one.key,
-            }));
-            return Ok(true);
-        }
-        let Some(memberships) = self.memberships.next(self.past)? else { return Ok(false) };
-        self.found.extend(memberships.into_iter().filter(|one| one.row.ends_ms > now).map(EndDate::Membership));
-        Ok(true)
-    }
-}
-
-/// Moves these dates to the list. One that was changed in the meantime, as by a repeated withdrawal, stays. Says how
-/// many it moved.
-///
-/// # Errors
-/// When storage fails.
-pub fn hold_end_dates(tx: &mut Tx<'_>, step: &[EndDate]) -> Result<usize, Abort> {
-    let mut held = 0;
-    for date in step {
-        held += usize::from(match date {
-            EndDate::Account { user, end_ms, .. } => hold_account(tx, user, *end_ms)?,
-            EndDate::Membership(stored) => hold_membership(tx, stored)?,
-        });
-    }
-    Ok(held)
-}
-
-fn hold_account(tx: &mut Tx<'_>, at: &(RealmId, UserId), end_ms: u64) -> Result<bool, Abort> {
-    let Some(person) = user::get(tx, &at.0, at.1)?.filter(|person| person.row.end_time_ms == end_ms) else {
-        return Ok(false);
-    };
-    let row = user::User { end_time_ms: 0, ..person.row };
-    // Cannot fail with `Taken`: neither a name nor an identity changed.
-    let _ = tx.put::<Users>(at.clone(), row)?;
-    hold(tx, (at.0.clone(), at.1, ROOT), end_ms)
-}
-
-/// Writes the membership again, since it may have expired between the point and now.
-fn hold_membership(tx: &mut Tx<'_>, stored: &Stored<Memberships>) -> Result<bool, Abort> {
-    let now = tx.get::<Memberships>(&stored.key)?;
-    if now.is_some_and(|now| now.row != stored.row) || user::get(tx, &stored.key.0, stored.key.1)?.is_none() {
-        return Ok(false);
-    }
-    // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<Memberships>(stored.key.clone(), Membership { ends_ms: 0, ..stored.row.clone() })?;
-    hold(tx, stored.key.clone(), stored.row.ends_ms)
-}
-
-fn hold(tx: &mut Tx<'_>, key: (RealmId, UserId, GroupId), end_ms: u64) -> Result<bool, Abort> {
-    record(tx, "held_end_date.hold", &key, end_ms, &Caller::system())?;
-    let held_ms = tx.now().0;
-    // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<HeldEndDates>(key, HeldEndDate { end_ms, held_ms })?;
-    Ok(true)
-}
-
-fn record(
+pub(super) fn record(
     tx: &mut Tx<'_>,
     what: &str,
     (realm, user, group): &(RealmId, UserId, GroupId),
@@ -256,14 +119,15 @@ pub fn apply_held(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Ca
     access::may(tx, realm, caller, Right::Administer)?;
     let Some(held) = tx.get::<HeldEndDates>(key)? else { return refuse(HeldError::NotHeld) };
     let applied = if group == ROOT {
-        let is_open = user::get(tx, realm, user)?.is_some_and(|person| person.row.end_time_ms == 0);
+        let is_open = user::get(tx, realm, user)?.is_some_and(|person| person.row.end_time_ms == held.row.extended_ms);
         if is_open && let Err(error) = user::set_end_time(tx, realm, user, Some(held.row.end_ms), caller)?.into_inner()
         {
             return refuse(error.into());
         }
         is_open
     } else {
-        let membership = tx.get::<Memberships>(key)?.filter(|membership| membership.row.ends_ms == 0);
+        let membership =
+            tx.get::<Memberships>(key)?.filter(|membership| membership.row.ends_ms == held.row.extended_ms);
         if let Some(Stored { row, .. }) = &membership
             && let Err(error) = end_membership(tx, key, row, held.row.end_ms, caller)?
         {
@@ -293,7 +157,7 @@ fn end_membership(
     Ok(added.into_inner().map(drop))
 }
 
-/// Takes a date off the list for good: the account or membership has no end, or keeps the one that it got since.
+/// Takes a date off the list for good: the account or membership keeps the end date that it has now, if any.
 ///
 /// # Errors
 /// Inner: [`HeldError::NotHeld`].

@@ -1,16 +1,19 @@
 //! Deadlines that must not act on changes which the restore has lost, such as an extension or the answers of a review.
 
-use raft_store_core::{Abort, Read as _, Table as _};
+use raft_store_core::{Abort, Read as _, Table as _, View};
 
 use super::diff::for_each_change;
-use super::end_dates::{EndDate, EndDates, hold_end_dates};
+use super::end_date_search::{EndDate, EndDates, ExpiringRecord, hold_end_dates};
 use super::latest::put_steps;
 use super::lifecycle::RestoreStep;
 use super::restriction::{Comparison, Narrowing, Restriction};
 use super::role_ends;
+use crate::app_role;
 use crate::client::registration::{IDLE_MS, Registration, Registrations};
-use crate::group::Memberships;
+use crate::group::{self, Memberships};
+use crate::ids::{RealmId, UserId};
 use crate::review::{Review, Reviews};
+use crate::role::{self, Holder};
 use crate::user::{self, Users};
 
 /// How the deadlines of a table are held.
@@ -67,9 +70,15 @@ pub(crate) const LAST_USES: &str = "the time for which an account or client is u
 
 fn end_dates(states: &Comparison<'_>, mut dates: EndDates<'_>) -> Result<Holds, Abort> {
     let mut holds = Holds::default();
-    while let Some(step) = dates.next_step()? {
-        for date in &step {
-            holds.revived.extend(expired_since(states, date)?);
+    while let Some(found) = dates.next_step()? {
+        let mut step = Vec::new();
+        for date in found {
+            if !has_role(states.past, date.user())? {
+                holds.revived.extend(expired_since(states, &date)?);
+                step.push(date);
+            } else if !states.has_excluded_author {
+                step.extend(date.extended_to(states.last)?);
+            }
         }
         holds.count += step.len();
         holds.steps.push(Box::new(move |tx| hold_end_dates(tx, &step).map(drop)));
@@ -77,17 +86,29 @@ fn end_dates(states: &Comparison<'_>, mut dates: EndDates<'_>) -> Result<Holds, 
     Ok(holds)
 }
 
+/// Whether a user has an administrative or an application role, directly or through a group, now or from a later time on.
+fn has_role(view: &View<'_>, (realm, id): (&RealmId, UserId)) -> Result<bool, Abort> {
+    let groups: Vec<_> = group::memberships_of(view, realm, id)?.iter().map(|membership| membership.key.2).collect();
+    Ok(user::get(view, realm, id)?.is_some_and(|user| role::in_record(&user.row).next().is_some())
+        || !group::managed_by(view, realm, id)?.is_empty()
+        || !role::ever_given(view, realm, id)?.is_empty()
+        || !app_role::held::given_to(view, realm, Holder::Person(id))?.is_empty()
+        || !app_role::held::of_groups(view, realm, &groups)?.is_empty())
+}
+
 /// Reports an end date that had taken effect in the last state.
 fn expired_since(states: &Comparison<'_>, date: &EndDate) -> Result<Option<Restriction>, Abort> {
     let (last, now) = (states.last, states.last.now().0);
-    match date {
-        EndDate::Account { user: (realm, id), end_ms, .. } if *end_ms <= now => {
+    match &date.record {
+        ExpiringRecord::Account { user: (realm, id), end_ms, .. } if *end_ms <= now => {
             let has_expired =
                 user::get(last, realm, *id)?.is_some_and(|user| (*end_ms..=now).contains(&user.row.end_time_ms));
             let narrowing = Narrowing::of_user(*id, "the account expired");
             if has_expired { states.restriction(Some(realm), Users::NAME, narrowing) } else { Ok(None) }
         }
-        EndDate::Membership(stored) if stored.row.ends_ms <= now && last.get::<Memberships>(&stored.key)?.is_none() => {
+        ExpiringRecord::Membership(stored)
+            if stored.row.ends_ms <= now && last.get::<Memberships>(&stored.key)?.is_none() =>
+        {
             let (realm, id, group) = &stored.key;
             let change = format!("the membership in {} expired", states.group_name(realm, *group)?);
             states.restriction(Some(realm), Memberships::NAME, Narrowing::of_user(*id, change))

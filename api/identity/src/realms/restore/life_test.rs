@@ -129,7 +129,7 @@ fn a_life_must_be_new() {
 fn bytes_of_each_record() {
     let life =
         PastLife { last_revision: 1, sessions_go_on: true, restored_ms: 2, point_ms: 3, backup: "backup-1".into() };
-    let held = HeldEndDate { end_ms: 1, held_ms: 2 };
+    let held = HeldEndDate { end_ms: 1, held_ms: 2, extended_ms: 0 };
     let records = [("past life", life.encode_to_vec()), ("held end date", held.encode_to_vec())];
     let lines = records.iter().fold(String::new(), |text, (name, bytes)| text + &format!("{name}: {}\n", hex(bytes)));
     compare("records-restore.txt", &lines);

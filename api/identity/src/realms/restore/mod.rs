@@ -32,6 +32,8 @@ mod chains;
 mod collect;
 mod compare;
 mod diff;
+mod distrust;
+mod end_date_search;
 mod end_dates;
 mod extract;
 pub(crate) mod hold;
@@ -81,10 +83,8 @@ pub(crate) mod testing;
 pub use begin::{Restored, begin_life};
 pub use chains::withdrawals_since;
 pub use collect::{Collector, ShippedEvent, withdrawals};
-pub use end_dates::{
-    EndDate, EndDates, HeldDatesOfUser, HeldEndDate, HeldEndDates, HeldError, apply_held, count_held, drop_held,
-    hold_end_dates,
-};
+pub use end_date_search::{EndDate, EndDates, hold_end_dates};
+pub use end_dates::{HeldDatesOfUser, HeldEndDate, HeldEndDates, HeldError, apply_held, count_held, drop_held};
 pub use extract::{ExtractOmissions, extract_omissions};
 pub use inventory::{Inventory, inventory};
 pub use kind::{Kind, restricting_events};

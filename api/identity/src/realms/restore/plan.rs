@@ -4,7 +4,7 @@ use raft_store_core::{Abort, View};
 
 use super::begin::{Restored, begin_life, record_in_realm};
 use super::lifecycle::{RestoreAction, RestoreStep};
-use super::repeat::repeat;
+use super::repeat::repeat_with;
 use super::restriction::{self, Comparison, Restriction};
 use super::withdrawal::Withdrawals;
 use crate::realm;
@@ -42,6 +42,8 @@ impl RestorePlan {
     pub fn new(past: &View<'_>, last: &View<'_>, withdrawals: Withdrawals) -> Result<Self, Abort> {
         let comparison = Comparison::new(past, last, &withdrawals)?;
         let mut reverted = restriction::left_out(&comparison, &withdrawals)?;
+        reverted.extend(restriction::distrusted_credentials(&comparison, &withdrawals)?);
+        reverted.extend(withdrawals.before_deletion.restrictions(&comparison)?);
         let (mut held, mut kept_latest, mut ended, mut hold_steps) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         for table in LIFECYCLES {
             reverted.extend(table.restrictions(&comparison)?);
@@ -93,7 +95,8 @@ impl RestorePlan {
         }
         // Last, so that a revocation overrides whatever was copied or held.
         for withdrawal in self.withdrawals.iter() {
-            steps.push(Box::new(move |tx| repeat(tx, last, withdrawal).map(drop)));
+            let copies_credentials = !self.withdrawals.distrusted.contains(withdrawal);
+            steps.push(Box::new(move |tx| repeat_with(tx, last, withdrawal, copies_credentials).map(drop)));
         }
         steps.extend(restriction::store_steps(restored.life, &self.reverted));
         Ok(steps)

@@ -4,9 +4,11 @@ use raft_store_core::{Read as _, Table, Tx};
 
 use super::testing::{end_at, found, plan, point, restore, sync, world};
 use super::*;
+use crate::app_role::{Proposal, Proposals, RoleName};
 use crate::authorize::testing::ANNA;
 use crate::client::registration::{self, ClientOwner, ClientOwners, Registration, Registrations};
 use crate::consent::{Approval, Consent, Consents};
+use crate::group_request::{GroupRequest, GroupRequestState, GroupRequests};
 use crate::idm::{InstituteRecord, Institutes};
 use crate::ids::{InvitationId, ManagerId, RealmId, RequestId};
 use crate::invitation::{Invitation, Invitations};
@@ -174,6 +176,24 @@ fn restrictions_by_users_and_jobs_are_listed() {
 }
 
 #[test]
+fn a_rejected_role_proposal_or_group_request_is_listed() {
+    let key = (vo(), crate::role::Holder::Person(ANNA), RoleName::stored("robot", "admin"));
+    let proposal = Proposal { expires_ms: START.0 + 1000, ..Proposal::default() };
+    assert!(listed_for::<Proposals>(&key, &proposal, None)[0].starts_with("the proposal of robot/admin was rejected"));
+
+    let request = |state: GroupRequestState| GroupRequest {
+        person: ANNA.0.to_vec(),
+        group: vec![7; 16],
+        state: state.stored(),
+        ..GroupRequest::default()
+    };
+    let (key, pending) = ((vo(), RequestId([1; 16])), request(GroupRequestState::Pending));
+    let listed = |state| listed_for::<GroupRequests>(&key, &pending, Some(&request(state)));
+    assert!(listed(GroupRequestState::Refused)[0].ends_with("was rejected"));
+    assert_eq!(listed(GroupRequestState::Approved), [""; 0]);
+}
+
+#[test]
 fn an_earlier_place_for_backups_is_listed() {
     let last = world();
     let set = |to: &str| {
@@ -200,6 +220,7 @@ fn bytes_of_each_record() {
     ];
     let records = [
         ("held end of a role", HeldRoleEnd { end_ms: 1, held_ms: 2, extended_ms: 3 }.encode_to_vec()),
+        ("fields of a held end date", HeldEndDate { extended_ms: 3, ..Default::default() }.encode_to_vec()),
         ("administrative role in its key", roles[0].to_bytes()),
         ("application role in its key", roles[1].to_bytes()),
         (

@@ -26,6 +26,14 @@ const DOMAIN: &str = "example.invalid";
 /// Replaces a text that must not be empty.
 const PLACEHOLDER: &str = "scrubbed";
 
+/// Replaces the paths in scopes that belong to one user: they often name a home directory.
+fn without_paths<'a>(scopes: impl Iterator<Item = &'a str>) -> Vec<String> {
+    let without_path = |scope: &str| {
+        scope.split_once(":/").map_or_else(|| scope.to_owned(), |(name, _)| format!("{name}:/{PLACEHOLDER}"))
+    };
+    scopes.map(without_path).collect::<BTreeSet<_>>().into_iter().collect()
+}
+
 pub(crate) fn user(Stored { row: old, .. }: Stored<Users>, number: u64) -> Result<User, Abort> {
     let stays = User {
         status: old.status,
@@ -73,7 +81,7 @@ pub(crate) fn group(Stored { row: old, .. }: Stored<Groups>, _: u64) -> Result<G
 }
 
 pub(crate) fn client(Stored { row: old, .. }: Stored<Clients>, number: u64) -> Result<Client, Abort> {
-    // The URIs of a self-registered client often identify its owner.
+    // The URIs and scope paths of a self-registered client often identify its owner.
     let is_own = old.dynamically_registered;
     let addresses = |uris: Vec<String>| if is_own { Vec::new() } else { uris };
     Ok(Client {
@@ -83,7 +91,7 @@ pub(crate) fn client(Stored { row: old, .. }: Stored<Clients>, number: u64) -> R
         grant_types: old.grant_types,
         response_types: old.response_types,
         token_endpoint_auth_method: old.token_endpoint_auth_method,
-        scope: old.scope,
+        scope: if is_own { without_paths(old.scope.split_whitespace()).join(" ") } else { old.scope },
         access_token_validity_seconds: old.access_token_validity_seconds,
         refresh_token_validity_seconds: old.refresh_token_validity_seconds,
         id_token_validity_seconds: old.id_token_validity_seconds,
@@ -132,15 +140,7 @@ pub(crate) fn realm(Stored { row, .. }: Stored<Realms>, _: u64) -> Result<Realm,
 
 pub(crate) fn scope_policy(Stored { row, .. }: Stored<ScopePolicies>, _: u64) -> Result<ScopePolicy, Abort> {
     let attribute_value = if row.attribute_value.is_empty() { String::new() } else { PLACEHOLDER.to_owned() };
-    // The paths in one user's policy are often their home directory.
-    let without_path = |scope: &String| {
-        scope.split_once(":/").map_or_else(|| scope.clone(), |(name, _)| format!("{name}:/{PLACEHOLDER}"))
-    };
-    let scopes = if row.account.is_empty() {
-        row.scopes
-    } else {
-        row.scopes.iter().map(without_path).collect::<BTreeSet<_>>().into_iter().collect()
-    };
+    let scopes = if row.account.is_empty() { row.scopes } else { without_paths(row.scopes.iter().map(String::as_str)) };
     Ok(ScopePolicy { description: String::new(), attribute_value, scopes, ..row })
 }
 

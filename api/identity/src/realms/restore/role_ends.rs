@@ -1,7 +1,7 @@
 //! End dates of roles that are held after a restore.
 //!
-//! A role that was extended after the restore point keeps the extension, and its earlier end date waits for an operator. Unlike
-//! an account, a role never lasts longer than the last state allowed: a restore must not make a temporary administrator permanent.
+//! A role that was extended after the restore point keeps the extension, and its earlier end date waits for an operator. A
+//! role never lasts longer than the last state allowed: a restore must not make a temporary administrator permanent.
 //! With `--leave-out` no extension is kept, since it may be an intruder's.
 
 use std::fmt;

@@ -117,7 +117,7 @@ fn world() -> World {
             redirect_uris: vec![format!("https://{MARK}.example.org/")],
             dynamically_registered: true,
             status_changed_by: mark(),
-            scope: "openid".into(),
+            scope: format!("openid storage.read:/home/{}", mark()),
             active: true,
             ..Client::default()
         };
@@ -265,7 +265,8 @@ fn numbers_and_groups_stay_and_logins_are_counted() {
     let logins = people.each_ref().map(|person| (person.user_name.as_str(), person.administrator));
     assert_eq!(logins, [("person-1", true), ("person-2", false), ("person-3", false)]);
     assert_eq!(people[0].emails[0].value, "person-1@example.invalid");
-    assert!(member && client.active && client.scope == "openid" && client.redirect_uris.is_empty());
+    assert!(member && client.active && client.redirect_uris.is_empty());
+    assert_eq!(client.scope, "openid storage.read:/scrubbed");
     assert!(robot.secrets.is_empty() && robot.grant_types.len() == 1);
 }
 

@@ -10,7 +10,9 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use raft_store_core::Timestamp;
 use serde_json::Value;
 
+use super::distrust::{DistrustedCredentials, PasswordReset};
 use super::kind::Kind;
+use super::restriction::ChangesBeforeDeletion;
 use crate::app_role::RoleName;
 use crate::ids::{ClientId, GroupId, InvitationId, Kid, UserId};
 use crate::role::{Holder, Role};
@@ -194,6 +196,10 @@ pub struct Withdrawals {
     left_out: Vec<Withdrawal>,
     /// Whether an author was left out.
     has_excluded_author: bool,
+    pub(super) distrusted: DistrustedCredentials,
+    pub(super) password_resets: Vec<PasswordReset>,
+    /// Restrictions of users and clients that were deleted afterwards.
+    pub(super) before_deletion: ChangesBeforeDeletion,
 }
 
 impl Deref for Withdrawals {
@@ -266,7 +272,7 @@ impl Withdrawals {
         }
         all.sort_unstable_by_key(|one| (!one.stands, one.place));
         let standing = all.partition_point(|one| one.stands);
-        Self { all, standing, left_out: Vec::new(), has_excluded_author: false }
+        Self { all, standing, ..Self::default() }
     }
 
     /// Whether the operator has left out any author's changes.
@@ -287,14 +293,17 @@ impl Withdrawals {
     /// # Errors
     /// See [`AuthorError`]; nothing is left out then.
     pub fn without_author(&mut self, name: &str) -> Result<usize, AuthorError> {
-        let authors: BTreeSet<&Arc<str>> = self.all.iter().map(|one| &one.author).collect();
+        let authors: BTreeSet<&Arc<str>> =
+            self.all.iter().map(|one| &one.author).chain(self.password_resets.iter().map(|one| &one.author)).collect();
         let author = find(&authors, name)?;
         let before = self.standing;
         let mut left_out = std::mem::take(&mut self.left_out);
         left_out.extend(self.iter().filter(|one| one.author == author).cloned());
         let mut all = std::mem::take(&mut self.all);
+        self.distrusted.add_author(&author, &all, &self.password_resets);
         all.retain(|one| one.author != author);
-        *self = Self::of(all);
+        let remaining = Self::of(all);
+        (self.all, self.standing) = (remaining.all, remaining.standing);
         let repeated: BTreeSet<_> = self.iter().map(Withdrawal::about).collect();
         left_out.retain(|one| !repeated.contains(&one.about()));
         (self.left_out, self.has_excluded_author) = (left_out, true);

@@ -7,16 +7,17 @@ use crate::ids::{ClientId, RealmId};
 use crate::restore::kind::Kind;
 use crate::restore::withdrawal::Withdrawal;
 
+/// `last` is `None` if the credentials of the last state are not to be copied.
 pub(super) fn repeat(
     tx: &mut Tx<'_>,
-    last: &impl Read,
+    last: Option<&impl Read>,
     (realm, id): (&RealmId, &ClientId),
     withdrawal: &Withdrawal,
 ) -> Result<bool, Abort> {
     let Some(stored) = client::get(tx, realm, id)? else { return Ok(false) };
     let mut row = stored.row.clone();
     let ends_tokens = matches!(withdrawal.kind, Kind::ClientTokens | Kind::ClientDeletion);
-    match (withdrawal.kind, client::get(last, realm, id)?) {
+    match (withdrawal.kind, last.map(|last| client::get(last, realm, id)).transpose()?.flatten()) {
         (Kind::ClientSuspension, _) | (Kind::ClientDeletion, None) if row.active => {
             row.active = false;
             row.status_changed_ms = tx.now().0;
@@ -26,8 +27,8 @@ pub(super) fn repeat(
         // A deleted client may have a successor of the same id.
         (Kind::ClientSecret | Kind::ClientDeletion, Some(last)) => take_credentials(&mut row, last.row)?,
         (Kind::ClientSecret, None) => {
-            row.secrets.clear();
-            row.sealed_secret.clear();
+            let token_endpoint_auth_method = row.token_endpoint_auth_method;
+            take_credentials(&mut row, Client { token_endpoint_auth_method, ..Client::default() })?;
         }
         _ => {}
     }

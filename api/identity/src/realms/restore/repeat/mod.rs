@@ -39,6 +39,17 @@ pub(super) use person::lost_identity;
 /// # Errors
 /// When storage fails.
 pub fn repeat(tx: &mut Tx<'_>, last: &impl Read, withdrawal: &Withdrawal) -> Result<bool, Abort> {
+    repeat_with(tx, last, withdrawal, true)
+}
+
+/// Like [`repeat`]. Unless `copies_credentials`, a replaced password or client credential is removed, and second factors stay as they
+/// are at the restore point.
+pub(super) fn repeat_with(
+    tx: &mut Tx<'_>,
+    last: &impl Read,
+    withdrawal: &Withdrawal,
+    copies_credentials: bool,
+) -> Result<bool, Abort> {
     let chain = match &*withdrawal.realm {
         "" => Chain::Cluster,
         realm => Chain::Realm(realm.to_owned()),
@@ -48,7 +59,9 @@ pub fn repeat(tx: &mut Tx<'_>, last: &impl Read, withdrawal: &Withdrawal) -> Res
         true
     } else {
         match RealmId::parse(&withdrawal.realm) {
-            Ok(realm) if realm::get(tx, &realm)?.is_some() => in_realm(tx, last, &realm, withdrawal)?,
+            Ok(realm) if realm::get(tx, &realm)?.is_some() => {
+                in_realm(tx, last, &realm, withdrawal, copies_credentials)?
+            }
             _ => false,
         }
     };
@@ -85,14 +98,21 @@ pub fn repeat(tx: &mut Tx<'_>, last: &impl Read, withdrawal: &Withdrawal) -> Res
     Ok(changed)
 }
 
-fn in_realm(tx: &mut Tx<'_>, last: &impl Read, realm: &RealmId, withdrawal: &Withdrawal) -> Result<bool, Abort> {
+fn in_realm(
+    tx: &mut Tx<'_>,
+    last: &impl Read,
+    realm: &RealmId,
+    withdrawal: &Withdrawal,
+    copies_credentials: bool,
+) -> Result<bool, Abort> {
+    let trusted = copies_credentials.then_some(last);
     match &withdrawal.object {
         Object::Realm => {
             tx.touch::<RealmNotBefore>(realm);
             Ok(true)
         }
-        Object::User(id) => person::repeat(tx, last, (realm, *id), withdrawal),
-        Object::Client(id) => client::repeat(tx, last, (realm, id), withdrawal),
+        Object::User(id) => person::repeat(tx, trusted, (realm, *id), withdrawal),
+        Object::Client(id) => client::repeat(tx, trusted, (realm, id), withdrawal),
         Object::Grant(id) => {
             grant::end(tx, realm, *id)?;
             Ok(true)

@@ -9,9 +9,10 @@ use crate::restore::kind::Kind;
 use crate::restore::withdrawal::Withdrawal;
 use crate::user::{self, Status, User, UserNotBefore, Users, is_active};
 
+/// `last` is `None` if the credentials of the last state are not to be copied.
 pub(super) fn repeat(
     tx: &mut Tx<'_>,
-    last: &impl Read,
+    last: Option<&impl Read>,
     (realm, id): (&RealmId, UserId),
     withdrawal: &Withdrawal,
 ) -> Result<bool, Abort> {
@@ -32,14 +33,17 @@ pub(super) fn repeat(
         }
         Kind::Administrator if row.administrator => row.administrator = false,
         Kind::Reader if row.reader => row.reader = false,
-        Kind::Identity => keep_identities(&mut row, user::get(last, realm, id)?.map(|person| person.row).as_ref()),
-        Kind::Password => match last.get::<Passwords>(&at)? {
+        Kind::Identity => {
+            let newest = last.map(|last| user::get(last, realm, id)).transpose()?.flatten();
+            keep_identities(&mut row, newest.map(|newest| newest.row).as_ref());
+        }
+        Kind::Password => match last.map(|last| last.get::<Passwords>(&at)).transpose()?.flatten() {
             // Cannot fail with `Taken`: the table has no unique index.
             Some(new) => drop(tx.put::<Passwords>(at.clone(), new.row)?),
-            // Removed, or gone with the person.
+            // Removed, deleted with the user, or distrusted.
             None => drop(tx.delete::<Passwords>(&at)?),
         },
-        Kind::Factors => return take_factors(tx, last, at),
+        Kind::Factors => return last.map_or(Ok(false), |last| take_factors(tx, last, at)),
         Kind::UserTokens => {}
         _ => return Ok(false),
     }

@@ -67,7 +67,7 @@ impl<'a> Comparison<'a> {
         self.denials.get(realm)
     }
 
-    /// Whether a user exists in both states. One who was deleted comes back suspended, so their records give no access.
+    /// Whether a user exists in both states. Audit events report the changes of one who was deleted.
     pub(super) fn has_user(&self, realm: &RealmId, id: UserId) -> Result<bool, Abort> {
         Ok(user::get(self.past, realm, id)?.is_some() && user::get(self.last, realm, id)?.is_some())
     }
@@ -77,7 +77,7 @@ impl<'a> Comparison<'a> {
         Ok(client::get(self.past, realm, id)?.is_some() && client::get(self.last, realm, id)?.is_some())
     }
 
-    /// The same for a group. Its deletion is listed once, not for each member.
+    /// The same for a group.
     pub(super) fn has_group(&self, realm: &RealmId, id: GroupId) -> Result<bool, Abort> {
         Ok(group::get(self.past, realm, id)?.is_some() && group::get(self.last, realm, id)?.is_some())
     }

@@ -3,8 +3,9 @@
 use raft_store_core::{Abort, Read as _};
 
 use super::{Comparison, ComparisonResult, Narrowing, joined, verb};
-use crate::app_role::{Assignments, Catalogues, RoleCatalogues, RoleName, held};
-use crate::group::{Groups, Memberships};
+use crate::app_role::{Assignments, Catalogues, Proposals, RoleCatalogues, RoleName, held};
+use crate::group::{self, Groups, Memberships};
+use crate::group_request::{GroupRequestState, GroupRequests};
 use crate::ids::{ClientId, GroupId, RealmId};
 use crate::organisation::{Organisation, Organisations};
 use crate::restore::diff::RowChange;
@@ -15,7 +16,10 @@ use crate::role::Holder;
 pub(crate) fn group(states: &Comparison<'_>, change: &RowChange<Groups>) -> ComparisonResult {
     let what = match (&change.before, &change.after) {
         (None, _) => None,
-        (Some(_), None) => Some("deleted; it returns with its members, managers and roles".to_owned()),
+        (Some(_), None) => Some(
+            "deleted; it returns with its managers, roles and members, except members whose removal is repeated"
+                .to_owned(),
+        ),
         (Some(before), Some(after)) => joined([
             (before.name != after.name, "renamed"),
             (before.parent != after.parent, "moved"),
@@ -56,7 +60,7 @@ const fn is_shorter((starts_ms, ends_ms): (u64, u64), (new_start, new_end): (u64
 
 pub(crate) fn membership(states: &Comparison<'_>, change: &RowChange<Memberships>) -> ComparisonResult {
     let ((realm, user, group), now) = (&change.key, states.last.now().0);
-    if !states.has_group(realm, *group)? || !states.has_user(realm, *user)? {
+    if group::get(states.past, realm, *group)?.is_none() || !states.has_user(realm, *user)? {
         return Ok(None);
     }
     let name = states.group_name(realm, *group)?;
@@ -108,13 +112,37 @@ pub(crate) fn assignment(states: &Comparison<'_>, change: &RowChange<Assignments
         }
         _ => return Ok(None),
     };
-    Ok(match *holder {
+    of_holder(states, realm, *holder, what)
+}
+
+fn of_holder(states: &Comparison<'_>, realm: &RealmId, holder: Holder, what: String) -> ComparisonResult {
+    Ok(match holder {
         Holder::Person(id) => Some(Narrowing::of_user(id, what)),
         Holder::Group(id) if states.has_group(realm, id)? => {
             Some(Narrowing::new(format!("group {}: {what}", states.group_name(realm, id)?)))
         }
         Holder::Group(_) => None,
     })
+}
+
+/// A rejected proposal waits for approval again, and the next administrator may not know of the rejection.
+pub(crate) fn proposal(states: &Comparison<'_>, change: &RowChange<Proposals>) -> ComparisonResult {
+    let (realm, holder, role) = &change.key;
+    let (Some(before), None) = (&change.before, &change.after) else { return Ok(None) };
+    if before.expires_ms <= states.last.now().0 || states.last.get::<Assignments>(&change.key)?.is_some() {
+        return Ok(None);
+    }
+    of_holder(states, realm, *holder, format!("the proposal of {role} was rejected, or the role revoked again"))
+}
+
+/// The same for a request to join a group.
+pub(crate) fn request(states: &Comparison<'_>, change: &RowChange<GroupRequests>) -> ComparisonResult {
+    let (Some(before), Some(after)) = (&change.before, &change.after) else { return Ok(None) };
+    if (before.state()?, after.state()?) != (GroupRequestState::Pending, GroupRequestState::Refused) {
+        return Ok(None);
+    }
+    let group = states.group_name(&change.key.0, before.group()?)?;
+    Ok(Some(Narrowing::of_user(before.person()?, format!("the request to join {group} was rejected"))))
 }
 
 /// Deleted roles and removed includes are repeated. This finds the other changes of role definitions.

@@ -3,6 +3,7 @@
 //! They are found by comparing the two states, so they do not depend on audit events. Where the effect of a change is not
 //! known, it is listed.
 
+mod before_deletion;
 pub(crate) mod clients;
 mod comparison;
 mod denials;
@@ -12,8 +13,11 @@ pub(crate) mod realms;
 mod record;
 pub(crate) mod users;
 
+use std::collections::BTreeSet;
+
 use raft_store_core::Abort;
 
+pub(super) use before_deletion::ChangesBeforeDeletion;
 pub(crate) use comparison::Comparison;
 pub(super) use record::store_steps;
 pub use record::{
@@ -21,6 +25,7 @@ pub use record::{
     list_reverted,
 };
 
+use super::kind::Kind;
 use super::withdrawal::{Object, Withdrawals};
 use crate::ids::{RealmId, UserId};
 use crate::role::Holder;
@@ -100,6 +105,30 @@ pub(super) fn left_out(states: &Comparison<'_>, withdrawals: &Withdrawals) -> Re
         };
         let narrowing = Narrowing { change: format!("not repeated: {}", narrowing.change), ..narrowing };
         found.extend(states.restriction(realm.as_ref(), LEFT_OUT, narrowing)?);
+    }
+    Ok(found)
+}
+
+/// The changes of credentials that can't be repeated, because a left-out author may have set the last ones.
+pub(super) fn distrusted_credentials(
+    states: &Comparison<'_>,
+    withdrawals: &Withdrawals,
+) -> Result<Vec<Restriction>, Abort> {
+    const REASON: &str = "a left-out author may have set";
+    let distrusted =
+        withdrawals.iter().filter(|one| one.kind != Kind::ClientDeletion && withdrawals.distrusted.contains(one));
+    let mut found = Vec::new();
+    for (realm, object, kind) in distrusted.map(|one| (&*one.realm, &one.object, one.kind)).collect::<BTreeSet<_>>() {
+        let narrowing = match (object, kind) {
+            (Object::User(id), Kind::Password) => {
+                Narrowing::of_user(*id, format!("{REASON} the password, so it is removed"))
+            }
+            (Object::User(id), _) => {
+                Narrowing::of_user(*id, format!("{REASON} the second factors, so those of the restore point return"))
+            }
+            (client, _) => Narrowing::new(format!("client {client}: {REASON} its credentials, so they are removed")),
+        };
+        found.extend(states.restriction(RealmId::parse(realm).ok().as_ref(), LEFT_OUT, narrowing)?);
     }
     Ok(found)
 }

@@ -1,0 +1,190 @@
+//! Finds the end dates of accounts and memberships that lie after the restore point, and holds them.
+
+use std::collections::VecDeque;
+
+use raft_store_core::{Abort, Read as _, Stored, Tx, View};
+
+use super::end_dates::{HeldEndDate, HeldEndDates, record};
+use super::walk::Walk;
+use crate::access::Caller;
+use crate::group::{Membership, Memberships, ROOT};
+use crate::ids::{GroupId, RealmId, UserId};
+use crate::user::{self, Status, Users};
+
+/// Mutations that one transaction of [`hold_end_dates`] makes at most, of the 512 that it may.
+const MOST_MUTATIONS: usize = 400;
+
+/// A date to hold.
+#[derive(Clone, Debug)]
+pub struct EndDate {
+    /// The record that ends.
+    pub(super) record: ExpiringRecord,
+    /// The end date that applies while it is held; zero: none.
+    extended_ms: u64,
+}
+
+/// An account or a membership with an end date.
+#[derive(Clone, Debug)]
+pub(super) enum ExpiringRecord {
+    Account {
+        user: (RealmId, UserId),
+        /// Cluster time in ms.
+        end_ms: u64,
+        /// How many mutations holding it makes.
+        mutations: usize,
+    },
+    Membership(Stored<Memberships>),
+}
+
+impl EndDate {
+    const fn new(record: ExpiringRecord) -> Self {
+        Self { record, extended_ms: 0 }
+    }
+
+    const fn mutations(&self) -> usize {
+        match self.record {
+            ExpiringRecord::Account { mutations, .. } => mutations,
+            // The record, its index entry, two sets, and what is held.
+            ExpiringRecord::Membership(_) => 5,
+        }
+    }
+
+    pub(super) const fn user(&self) -> (&RealmId, UserId) {
+        match &self.record {
+            ExpiringRecord::Account { user, .. } => (&user.0, user.1),
+            ExpiringRecord::Membership(stored) => (&stored.key.0, stored.key.1),
+        }
+    }
+
+    /// The date to hold if the record must not last longer than it did in the `last` state. `None` if it was not extended there:
+    /// the date then applies as it is.
+    pub(super) fn extended_to(self, last: &View<'_>) -> Result<Option<Self>, Abort> {
+        let (end_ms, newest_ms) = match &self.record {
+            ExpiringRecord::Account { user, end_ms, .. } => {
+                (*end_ms, user::get(last, &user.0, user.1)?.map(|newest| newest.row.end_time_ms))
+            }
+            ExpiringRecord::Membership(stored) => {
+                // A membership that was granted again for a later period was not extended.
+                let starts_ms = stored.row.starts_ms.max(last.now().0);
+                let newest = last.get::<Memberships>(&stored.key)?.filter(|newest| newest.row.starts_ms <= starts_ms);
+                (stored.row.ends_ms, newest.map(|newest| newest.row.ends_ms))
+            }
+        };
+        let extended_ms = newest_ms.filter(|newest| *newest == 0 || *newest > end_ms);
+        Ok(extended_ms.map(|extended_ms| Self { extended_ms, ..self }))
+    }
+}
+
+/// Finds the end dates that lie after the point.
+pub struct EndDates<'a> {
+    past: &'a View<'a>,
+    people: Walk<Users>,
+    memberships: Walk<Memberships>,
+    found: VecDeque<EndDate>,
+}
+
+impl<'a> EndDates<'a> {
+    /// `past` is the state at the point. Its time must be that of the point: memberships that have ended are not seen.
+    #[must_use]
+    pub const fn new(past: &'a View<'a>) -> Self {
+        Self { past, people: Walk::new(), memberships: Walk::new(), found: VecDeque::new() }
+    }
+
+    /// Only those of accounts.
+    pub(super) fn of_accounts(past: &'a View<'a>) -> Self {
+        Self { memberships: Walk::skipped(), ..Self::new(past) }
+    }
+
+    /// Only those of memberships.
+    pub(super) fn of_memberships(past: &'a View<'a>) -> Self {
+        Self { people: Walk::skipped(), ..Self::new(past) }
+    }
+
+    /// The dates for the next transaction with [`hold_end_dates`]; `None`: there are no more.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn next_step(&mut self) -> Result<Option<Vec<EndDate>>, Abort> {
+        let (mut step, mut mutations) = (Vec::new(), 0);
+        loop {
+            while let Some(date) = self.found.pop_front() {
+                if mutations + date.mutations() > MOST_MUTATIONS && !step.is_empty() {
+                    self.found.push_front(date);
+                    return Ok(Some(step));
+                }
+                mutations += date.mutations();
+                step.push(date);
+            }
+            if !self.look_further()? {
+                return Ok(Some(step).filter(|step| !step.is_empty()));
+            }
+        }
+    }
+
+    /// Reads the next rows; `false` after the last.
+    fn look_further(&mut self) -> Result<bool, Abort> {
+        let now = self.past.now().0;
+        if let Some(people) = self.people.next(self.past)? {
+            let deleting = Status::Deleting.stored();
+            let ending = people.into_iter().filter(|one| one.row.end_time_ms > now && one.row.status != deleting);
+            self.found.extend(ending.map(|one| {
+                EndDate::new(ExpiringRecord::Account {
+                    end_ms: one.row.end_time_ms,
+                    // The record, the set of administrators, one set for each address, and what is held.
+                    mutations: 3 + one.row.emails.len(),
+                    user: one.key,
+                })
+            }));
+            return Ok(true);
+        }
+        let Some(memberships) = self.memberships.next(self.past)? else { return Ok(false) };
+        let ending = memberships.into_iter().filter(|one| one.row.ends_ms > now);
+        self.found.extend(ending.map(|one| EndDate::new(ExpiringRecord::Membership(one))));
+        Ok(true)
+    }
+}
+
+/// Moves these dates to the list. One that was changed in the meantime, as by a repeated withdrawal, stays. Says how
+/// many it moved.
+///
+/// # Errors
+/// When storage fails.
+pub fn hold_end_dates(tx: &mut Tx<'_>, step: &[EndDate]) -> Result<usize, Abort> {
+    let mut held = 0;
+    for date in step {
+        held += usize::from(match &date.record {
+            ExpiringRecord::Account { user, end_ms, .. } => hold_account(tx, user, *end_ms, date.extended_ms)?,
+            ExpiringRecord::Membership(stored) => hold_membership(tx, stored, date.extended_ms)?,
+        });
+    }
+    Ok(held)
+}
+
+fn hold_account(tx: &mut Tx<'_>, at: &(RealmId, UserId), end_ms: u64, extended_ms: u64) -> Result<bool, Abort> {
+    let Some(person) = user::get(tx, &at.0, at.1)?.filter(|person| person.row.end_time_ms == end_ms) else {
+        return Ok(false);
+    };
+    let row = user::User { end_time_ms: extended_ms, ..person.row };
+    // Cannot fail with `Taken`: neither a name nor an identity changed.
+    let _ = tx.put::<Users>(at.clone(), row)?;
+    hold(tx, (at.0.clone(), at.1, ROOT), end_ms, extended_ms)
+}
+
+/// Writes the membership again, since it may have expired between the point and now.
+fn hold_membership(tx: &mut Tx<'_>, stored: &Stored<Memberships>, extended_ms: u64) -> Result<bool, Abort> {
+    let now = tx.get::<Memberships>(&stored.key)?;
+    if now.is_some_and(|now| now.row != stored.row) || user::get(tx, &stored.key.0, stored.key.1)?.is_none() {
+        return Ok(false);
+    }
+    // Cannot fail with `Taken`: the table has no unique index.
+    let _ = tx.put::<Memberships>(stored.key.clone(), Membership { ends_ms: extended_ms, ..stored.row.clone() })?;
+    hold(tx, stored.key.clone(), stored.row.ends_ms, extended_ms)
+}
+
+fn hold(tx: &mut Tx<'_>, key: (RealmId, UserId, GroupId), end_ms: u64, extended_ms: u64) -> Result<bool, Abort> {
+    record(tx, "held_end_date.hold", &key, end_ms, &Caller::system())?;
+    let held_ms = tx.now().0;
+    // Cannot fail with `Taken`: the table has no unique index.
+    let _ = tx.put::<HeldEndDates>(key, HeldEndDate { end_ms, held_ms, extended_ms })?;
+    Ok(true)
+}
