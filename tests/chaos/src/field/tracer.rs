@@ -43,6 +43,11 @@ impl Tracer {
         Ok(tracer)
     }
 
+    /// Ends the tracing of a process that was killed. An orderly detach from a dying process can wait for ever.
+    pub(crate) fn kill(mut self) {
+        let _ = self.child.kill();
+    }
+
     /// Whether a traced call has begun. It need not have returned.
     pub(crate) fn has_seen_call(&self) -> bool {
         std::fs::read(&self.log).is_ok_and(|log| log.contains(&b'('))

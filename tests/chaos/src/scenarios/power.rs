@@ -59,7 +59,7 @@ impl Act {
             let _ = self.node(*place)?.kill_now();
         }
         // A killed process does not exit while strace delays one of its calls.
-        drop(tracers);
+        tracers.into_iter().for_each(Tracer::kill);
         for place in places {
             self.node_mut(*place)?.exited().await?;
         }
