@@ -84,7 +84,7 @@ async fn a_released_data_folder_opens_whole_and_its_level_rises() -> Result<()> 
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_released_backup_comes_back_whole_once_its_end_dates_are_put_back() -> Result<()> {
+async fn a_released_backup_comes_back_whole() -> Result<()> {
     for release in RELEASES.into_iter().filter(|release| folder(release).join("backup.tar.gz").exists()) {
         let copy = TempDir::with_prefix("woad-released-")?;
         unpack(release, "backup.tar.gz", copy.path())?;
@@ -105,12 +105,9 @@ async fn a_released_backup_comes_back_whole_once_its_end_dates_are_put_back() ->
         cluster.node_mut(0)?.ready().await?;
 
         let (node, realm) = (cluster.node(0)?, facts.text("/realm")?);
-        let held = || -> Result<Value> {
-            Ok(serde_json::from_str(&woadctl(node, &["-o", "json", "user", "held-end-dates", &realm])?)?)
-        };
-        let dates = held()?["held"].as_array().map_or(0, Vec::len);
-        ensure!(dates == 2, "an account and a membership had an end: {}", held()?);
-        woadctl(node, &["user", "held-end-dates", &realm, "--apply", "--yes"])?;
+        // Only bob has end dates. He also has a role, so they stay in force and must be in the export.
+        let held: Value = serde_json::from_str(&woadctl(node, &["-o", "json", "user", "held-end-dates", &realm])?)?;
+        ensure!(held["held"].as_array().is_some_and(Vec::is_empty), "end dates of a user with a role are held: {held}");
         facts.has_everything(node, &at, true).await.context(release)?;
         facts.serves(&at).await.context(release)?;
         facts.serves_what_ends(&at).await.context(release)?;

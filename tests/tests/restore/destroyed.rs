@@ -10,7 +10,7 @@ use anyhow::{Context as _, Result, ensure};
 use http::Method;
 use serde_json::{Value, json};
 use woad_tests::{
-    Application, Browser, Client, Cluster, Kind, PASSWORD, Person, Realm, Scim, Setup, Site, Tokens, content_of,
+    Application, Browser, Client, Cluster, Kind, Node, PASSWORD, Person, Realm, Scim, Setup, Site, Tokens, content_of,
     eventually, sized,
 };
 
@@ -23,6 +23,8 @@ const SUSPENDED: usize = 20;
 /// The leader's time and that of the requests are read one after the other.
 const CLOSE: Duration = Duration::from_millis(100);
 const LIMIT: Duration = Duration::from_secs(30);
+/// The end date of a guest's account and membership: 1 January 2046.
+const GUEST_END_MS: u64 = 2_398_377_600_000;
 
 /// What is there before anything goes wrong.
 struct Before {
@@ -43,6 +45,7 @@ async fn populate(cluster: &Cluster, folder: &Path) -> Result<Before> {
     let realm = cluster.realm(0, json!({})).await?;
     let node = cluster.node(0)?;
     import_people(node, &realm, folder, sized(1_000, 100_000)).await?;
+    import_guest(node, &realm, folder).await?;
     let client = cluster.client(1, &realm, "job").await?;
     let provisioner = Scim::client(&node.admin, &realm).await?;
     let application = Application::register(&node.admin, &realm, "portal", Kind::Confidential).await?;
@@ -57,6 +60,31 @@ async fn populate(cluster: &Cluster, folder: &Path) -> Result<Before> {
     let mut browser = Browser::new(&cluster.endpoints()[..3], &realm.issuer);
     let signed_in = application.sign_in(&mut browser, &node.https, &person, "openid offline_access").await?;
     Ok(Before { realm, scim, client, application, person, group, tokens, refresh: signed_in.refresh })
+}
+
+/// Imports a user without a role whose account and membership have an end date.
+async fn import_guest(node: &Node, realm: &Realm, folder: &Path) -> Result<()> {
+    let records = [
+        json!({ "kind": "group", "full_name": "visitors" }),
+        json!({ "kind": "user", "user_name": "guest", "end_time_ms": GUEST_END_MS }),
+        json!({ "kind": "membership", "user": "guest", "group": "visitors", "ends_ms": GUEST_END_MS }),
+    ];
+    let file = folder.join("guest.jsonl");
+    fs::write(&file, records.map(|record| record.to_string() + "\n").concat())?;
+    done(node, &["import", "--realm", &realm.id, "--file", &file.to_string_lossy()]).await.map(drop)
+}
+
+/// The guest's two end dates apply again only when an operator puts them back.
+async fn check_held_end_dates(node: &Node, realm: &Realm) -> Result<()> {
+    let dates_in_force = async || {
+        let export = operator::woadctl(node, &["export", "--realm", &realm.id, "--file", "-"]).await?;
+        ensure!(export.status.success(), "{}", said(&export));
+        Ok(said(&export).matches(&GUEST_END_MS.to_string()).count())
+    };
+    ensure!(dates_in_force().await? == 0, "an end date was not held");
+    let settled = done(node, &["user", "held-end-dates", &realm.id, "--apply", "--yes"]).await?;
+    ensure!(dates_in_force().await? == 2, "an end date was not put back: {settled}");
+    Ok(())
 }
 
 fn seconds() -> Result<u64> {
@@ -179,6 +207,7 @@ async fn a_cluster_that_lost_every_machine_is_restored_to_the_second_before_a_de
         }
     }
     signs_in(&cluster, &before, &secret).await?;
+    check_held_end_dates(cluster.node(1)?, realm).await?;
     let suspended = cluster.node(3)?.admin.show(&format!("/v1/realms/{}/users?status=suspended", realm.id)).await?;
     ensure!(suspended.get("users").and_then(Value::as_array).is_some_and(Vec::is_empty), "{suspended}");
 
