@@ -1,6 +1,8 @@
 //! Somebody between the members who holds all their keys: TLS ends here and begins again, and what passes can be held
 //! back, swallowed or changed. What the members' own checks are worth beyond TLS is seen only so.
 
+mod backlog;
+
 use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 use std::path::PathBuf;
@@ -8,7 +10,7 @@ use std::sync::atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use anyhow::{Context as _, Result};
+use anyhow::Result;
 use rustls::server::danger::{ClientCertVerified, ClientCertVerifier};
 use rustls::{DigitallySignedStruct, DistinguishedName, ServerConfig, SignatureScheme};
 use rustls_pki_types::{CertificateDer, ServerName, UnixTime};
@@ -20,12 +22,14 @@ use tokio::time::Instant;
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
 use crate::peer::{Identity, client_config};
+use backlog::CallerFaults;
 
 /// HTTP/2's connection preface.
 const PREFACE: usize = 24;
 /// HTTP/2's frame header: 3 bytes of length, type, flags, 4 bytes of stream.
 const HEADER: usize = 9;
 const DATA: u8 = 0;
+const PING: u8 = 6;
 /// Frames of bulk are full or nearly so; those of a log that trickles are not.
 const BULK: usize = 8 * 1024;
 /// Pieces held back on one connection.
@@ -76,14 +80,6 @@ impl ClientCertVerifier for Anybody {
     }
 }
 
-/// The faults applied to the connections of one caller.
-#[derive(Clone, Copy, Debug, Default)]
-struct CallerFaults {
-    /// The least time between two pieces of responses on a connection.
-    response_gap: Duration,
-    drops_requests: bool,
-}
-
 /// What is done to what passes.
 #[derive(Debug, Default)]
 struct Will {
@@ -104,7 +100,7 @@ impl Will {
     }
 
     fn faults_of(&self, caller: IpAddr) -> CallerFaults {
-        self.callers().get(&caller).copied().unwrap_or_default()
+        self.callers().get(&caller).cloned().unwrap_or_default()
     }
 
     fn change(&self, payload: &mut [u8]) {
@@ -132,22 +128,24 @@ impl Will {
 /// A piece, and when it may go on.
 type Due = (Instant, Vec<u8>);
 
-/// Passes pieces on in their order, each when it is due, and pauses for `gap` after each.
-async fn pass(
-    mut pieces: mpsc::Receiver<Due>,
-    mut to: impl AsyncWrite + Unpin,
-    gap: impl Fn() -> Duration,
-) -> Result<()> {
+/// Passes pieces on in their order, each when it is due.
+async fn pass(mut pieces: mpsc::Receiver<Due>, mut to: impl AsyncWrite + Unpin) -> Result<()> {
     while let Some((due, piece)) = pieces.recv().await {
         tokio::time::sleep_until(due).await;
         to.write_all(&piece).await?;
         to.flush().await?;
-        let gap = gap();
-        if !gap.is_zero() {
-            tokio::time::sleep(gap).await;
-        }
     }
     Ok(())
+}
+
+/// Reads an HTTP/2 frame: its type, its header and its payload.
+async fn read_frame(from: &mut (impl AsyncRead + Unpin)) -> Result<(u8, [u8; HEADER], Vec<u8>)> {
+    let mut header = [0; HEADER];
+    from.read_exact(&mut header).await?;
+    let [one, two, three, kind, ..] = header;
+    let mut payload = vec![0; usize::try_from(u32::from_be_bytes([0, one, two, three]))?];
+    from.read_exact(&mut payload).await?;
+    Ok((kind, header, payload))
 }
 
 /// In front of one member's peer listener.
@@ -233,18 +231,24 @@ impl Middle {
         self.will.hold.store(u64::try_from(long.as_millis()).unwrap_or_default(), Ordering::Relaxed);
     }
 
-    /// Passes responses to `caller` one at a time, with `gap` between two on a connection. The rest form a backlog, which
-    /// goes on draining after the member has closed the connection.
-    pub fn throttle_responses(&self, caller: IpAddr, gap: Duration) {
-        self.will.callers().entry(caller).or_default().response_gap = gap;
+    /// Holds the responses on each connection of `caller` in a backlog, from the first request that contains `marker`. HTTP/2
+    /// pings still pass, so the connection stays open however long it is held.
+    pub fn hold_responses(&self, caller: IpAddr, marker: &[u8]) {
+        self.will.callers().entry(caller).or_default().backlog_marker = marker.to_vec();
     }
 
-    /// Discards all further requests of `caller`. Responses to earlier ones still pass.
+    /// Lets the backlogs of `caller` drain, with `gap` between two frames.
+    pub fn drain_responses(&self, caller: IpAddr, gap: Duration) {
+        self.will.callers().entry(caller).or_default().drain_gap = Some(gap);
+    }
+
+    /// Discards all further requests of `caller`. Responses to earlier ones still pass. A connection with a backlog is exempt
+    /// until that begins to drain.
     pub fn drop_requests(&self, caller: IpAddr) {
         self.will.callers().entry(caller).or_default().drops_requests = true;
     }
 
-    /// Undoes [`Self::throttle_responses`] and [`Self::drop_requests`], and ends all connections: they may lack frames.
+    /// Undoes [`Self::hold_responses`] and [`Self::drop_requests`], and ends all connections: they may lack frames.
     pub fn restore_callers(&self) {
         self.will.callers().clear();
         self.cut();
@@ -293,48 +297,61 @@ impl Behind {
         let to = connector.connect(ServerName::try_from("localhost")?, tcp).await?;
         let ((from_read, from_write), (to_read, to_write)) = (split(from), split(to));
         let ((ask, asked), (answer, answered)) = (mpsc::channel(PIECES), mpsc::channel(PIECES));
-        let gap = || self.will.faults_of(source).response_gap;
-        let responses = async { tokio::join!(self.answer(to_read, answer), pass(answered, from_write, gap)) };
+        let (has_backlog, (hold, held)) = (AtomicBool::new(false), mpsc::channel(PIECES));
+        let drain = backlog::drain(held, answer.clone(), || self.will.faults_of(source).drain_gap);
+        let read = self.answer(to_read, answer, &has_backlog, hold);
+        let responses = async { tokio::join!(read, drain, pass(answered, from_write)) };
         tokio::select! {
-            ended = self.ask(source, from_read, ask) => ended,
-            ended = pass(asked, to_write, || Duration::ZERO) => ended,
-            (read, written) = responses => read.and(written),
+            ended = self.ask(source, from_read, ask, &has_backlog) => ended,
+            ended = pass(asked, to_write) => ended,
+            (read, drained, written) = responses => read.and(drained).and(written),
         }
     }
 
     /// Requests, frame by frame.
-    async fn ask(&self, source: IpAddr, mut from: impl AsyncRead + Unpin, to: mpsc::Sender<Due>) -> Result<()> {
+    async fn ask(
+        &self,
+        source: IpAddr,
+        mut from: impl AsyncRead + Unpin,
+        to: mpsc::Sender<Due>,
+        has_backlog: &AtomicBool,
+    ) -> Result<()> {
         let mut preface = vec![0; PREFACE];
         from.read_exact(&mut preface).await?;
         to.send((Instant::now(), preface)).await?;
         loop {
-            let mut header = [0; HEADER];
-            from.read_exact(&mut header).await?;
-            let [one, two, three, kind, ..] = header;
-            let length = usize::try_from(u32::from_be_bytes([0, one, two, three]))?;
-            let mut payload = vec![0; length];
-            from.read_exact(&mut payload).await?;
-            if self.will.faults_of(source).drops_requests {
+            let (kind, header, mut payload) = read_frame(&mut from).await?;
+            let faults = self.will.faults_of(source);
+            let is_exempt = has_backlog.load(Ordering::Relaxed) && (kind == PING || faults.drain_gap.is_none());
+            if faults.drops_requests && !is_exempt {
                 continue;
             }
-            if kind == DATA && length >= BULK {
+            has_backlog.fetch_or(kind == DATA && faults.starts_backlog(&payload), Ordering::Relaxed);
+            if kind == DATA && payload.len() >= BULK {
                 self.will.change(&mut payload);
             }
-            to.send((self.will.due(length), [header.as_slice(), &payload].concat())).await?;
+            to.send((self.will.due(payload.len()), [header.as_slice(), &payload].concat())).await?;
         }
     }
 
-    /// Answers, as they come.
-    async fn answer(&self, mut from: impl AsyncRead + Unpin, to: mpsc::Sender<Due>) -> Result<()> {
-        let mut buffer = vec![0; 64 * 1024];
+    /// Responses, frame by frame.
+    async fn answer(
+        &self,
+        mut from: impl AsyncRead + Unpin,
+        to: mpsc::Sender<Due>,
+        has_backlog: &AtomicBool,
+        backlog: mpsc::Sender<Vec<u8>>,
+    ) -> Result<()> {
         loop {
-            let length = from.read(&mut buffer).await?;
-            let piece = buffer.get(..length).filter(|piece| !piece.is_empty()).context("closed")?;
+            let (kind, header, payload) = read_frame(&mut from).await?;
+            let frame = [header.as_slice(), &payload].concat();
             if self.will.swallow.load(Ordering::Relaxed) {
                 self.will.swallowed.fetch_add(1, Ordering::Relaxed);
-                continue;
+            } else if kind != PING && has_backlog.load(Ordering::Relaxed) {
+                backlog.send(frame).await?;
+            } else {
+                to.send((self.will.due(frame.len()), frame)).await?;
             }
-            to.send((self.will.due(length), piece.to_vec())).await?;
         }
     }
 }

@@ -29,25 +29,25 @@ pub(super) const ROWS: &[Row] = &[Row {
 }];
 
 /// Writes whose responses form the backlog.
-const WRITES: u32 = 30;
-/// Time between two of them, so that each is appended on its own.
-const WRITE_INTERVAL: Duration = Duration::from_millis(15);
-/// Time between two responses until the token is revoked: less than a heartbeat's time limit, so that the leader keeps
-/// its lease until the cut.
-const SLOW_GAP: Duration = Duration::from_millis(200);
-/// The same afterwards: one `ReadIndex` then waits for several responses.
-const FAST_GAP: Duration = Duration::from_millis(40);
+const WRITES: u32 = 15;
+/// Time between two responses of the backlog: one `ReadIndex` waits for several of them.
+const DRAIN_GAP: Duration = Duration::from_millis(60);
+/// How long a write may take to reach the followers' logs before the round is given up.
+const REPLICATION_LIMIT: Duration = Duration::from_secs(3);
 /// Time between two introspections at the old leader.
 const READ_INTERVAL: Duration = Duration::from_millis(50);
 /// Introspections after which the backlog must have been lost with its connection.
 const MOST_READS: usize = 100;
-/// Rounds in which to produce the fault. One fails if a job of the leader writes just after the cut, or if the election
-/// outlasts the backlog.
+/// Time without a new entry before a round begins.
+const IDLE: Duration = Duration::from_secs(1);
+/// Rounds in which to produce the fault. One fails if the leader changes before the cut, or appends an entry that no follower
+/// accepts any more.
 const ROUNDS: usize = 5;
 
 async fn play(act: &mut Act) -> Result<()> {
     act.pause_traffic().await;
     for round in 1..=ROUNDS {
+        wait_until_idle(act).await?;
         let was_exercised = play_round(act).await?;
         act.world.middles.iter().for_each(Middle::restore_callers);
         if was_exercised {
@@ -57,6 +57,23 @@ async fn play(act: &mut Act) -> Result<()> {
         }
     }
     Ok(())
+}
+
+/// Waits until all nodes have applied the same entry and no other has followed. A job whose write spoiled one round repeats it at
+/// the next leader, and would spoil the next round too.
+async fn wait_until_idle(act: &mut Act) -> Result<()> {
+    let places = act.world.running();
+    let is_idle = async || {
+        let applied = act.node(*places.first()?).ok()?.figure("applied").await.ok()?;
+        act.hold(IDLE).await;
+        for place in &places {
+            if act.node(*place).ok()?.figure("applied").await.ok()? != applied {
+                return None;
+            }
+        }
+        Some(())
+    };
+    eventually("the cluster is idle", heals(), is_idle).await.map(drop)
 }
 
 /// Returns whether the response to the old leader's last entry reached it after its successor had revoked a token.
@@ -70,15 +87,29 @@ async fn play_round(act: &mut Act) -> Result<bool> {
     let token = eventually("a token is issued", heals(), issue).await.must("I14", "before the fault")?.0;
     let fillers = try_join_all((0..WRITES).map(|_| at_follower.token(&client))).await?;
 
-    throttle(act, leader, &followers, SLOW_GAP)?;
+    // Only appends name the realm, so heartbeats still pass and the leader keeps accepting writes.
+    for follower in &followers {
+        proxy(act, *follower)?.hold_responses(address(leader).into(), act.world.realm.id.as_bytes());
+    }
     // They go through a follower, which cannot send them to the old leader again after the cut.
     let mut writes = JoinSet::new();
     for filler in fillers {
+        let before = act.node(leader)?.figure("last_log").await?;
         let (https, client) = (at_follower.clone(), client.clone());
         writes.spawn(async move { drop(https.revoke(&client, &filler).await) });
-        act.hold(WRITE_INTERVAL).await;
+        // One at a time, so that each gets a response of its own.
+        let is_replicated = async || (act.node(follower).ok()?.figure("last_log").await.ok()? > before).then_some(());
+        if let Err(error) = eventually("a write is replicated", REPLICATION_LIMIT, is_replicated).await {
+            act.note(error.to_string());
+            return Ok(false);
+        }
     }
-    let last_entry = cut_off(act, leader, &followers).await?;
+    // Appends pass until the backlog drains, so that entries of the leader's jobs get a response too.
+    for follower in &followers {
+        proxy(act, leader)?.drop_requests(address(*follower).into());
+        proxy(act, *follower)?.drop_requests(address(leader).into());
+    }
+    act.world.cluster.leader(&followers).await.must("I14", "another leader")?;
 
     let revoke = async || {
         let (span, response) = timed(at_follower.revoke(&client, &token)).await;
@@ -86,9 +117,12 @@ async fn play_round(act: &mut Act) -> Result<bool> {
     };
     let revoked = eventually("the token is revoked", heals(), revoke).await.must("I14", "without the old leader")?.0;
     let old_leader = act.node(leader)?;
+    let last_entry = old_leader.figure("last_log").await?;
     let had_backlog = old_leader.figure("applied").await? < last_entry;
 
-    throttle(act, leader, &followers, FAST_GAP)?;
+    for follower in &followers {
+        proxy(act, *follower)?.drain_responses(address(leader).into(), DRAIN_GAP);
+    }
     let (mut reads, mut has_drained) = (JoinSet::new(), false);
     while !has_drained && reads.len() < MOST_READS {
         let (https, client, token) = (at_leader.clone(), client.clone(), token.clone());
@@ -103,36 +137,11 @@ async fn play_round(act: &mut Act) -> Result<bool> {
         life.seen.extend(response.ok().and_then(|response| response.active()).map(|active| (leader, span, active)));
     }
     act.book().open().lives.push(life);
-    Ok(had_backlog && has_drained && !has_appended)
-}
-
-/// Cuts the leader off in both directions, except for the backlog. Returns the index of its last entry, which the
-/// followers have received.
-async fn cut_off(act: &Act, leader: usize, followers: &[usize]) -> Result<u64> {
-    for follower in followers {
-        proxy(act, leader)?.drop_requests(address(*follower).into());
+    let was_exercised = had_backlog && has_drained && !has_appended;
+    if !was_exercised {
+        act.note(format!("backlog: {had_backlog}; drained: {has_drained}; appended meanwhile: {has_appended}"));
     }
-    let replicated = async || {
-        let last = act.node(leader).ok()?.figure("last_log").await.ok()?;
-        for follower in followers {
-            if act.node(*follower).ok()?.figure("last_log").await.ok()? < last {
-                return None;
-            }
-        }
-        Some(last)
-    };
-    let (last_entry, _) = eventually("the followers have the leader's last entry", heals(), replicated).await?;
-    for follower in followers {
-        proxy(act, *follower)?.drop_requests(address(leader).into());
-    }
-    Ok(last_entry)
-}
-
-fn throttle(act: &Act, leader: usize, followers: &[usize], gap: Duration) -> Result<()> {
-    for follower in followers {
-        proxy(act, *follower)?.throttle_responses(address(leader).into(), gap);
-    }
-    Ok(())
+    Ok(was_exercised)
 }
 
 /// The proxy in front of a node's peer listener.

@@ -1,0 +1,45 @@
+//! Responses on a connection that pile up, and drain when the test says so.
+
+use std::time::Duration;
+
+use anyhow::Result;
+use tokio::sync::mpsc;
+use tokio::time::{Instant, sleep};
+
+use super::Due;
+
+/// Time between two checks whether a backlog may drain.
+const POLL: Duration = Duration::from_millis(10);
+
+/// The faults applied to the connections of one caller.
+#[derive(Clone, Debug, Default)]
+pub(super) struct CallerFaults {
+    /// A connection gets a backlog from the first request that contains these bytes. Empty: none does.
+    pub(super) backlog_marker: Vec<u8>,
+    /// The time between two frames of a backlog; `None` while it is held.
+    pub(super) drain_gap: Option<Duration>,
+    pub(super) drops_requests: bool,
+}
+
+impl CallerFaults {
+    pub(super) fn starts_backlog(&self, request: &[u8]) -> bool {
+        let marker = &self.backlog_marker;
+        !marker.is_empty() && request.windows(marker.len()).any(|window| window == marker)
+    }
+}
+
+/// Forwards the frames of a backlog in their order, once `gap` returns the time between two of them.
+pub(super) async fn drain(
+    mut frames: mpsc::Receiver<Vec<u8>>,
+    to: mpsc::Sender<Due>,
+    gap: impl Fn() -> Option<Duration>,
+) -> Result<()> {
+    while let Some(frame) = frames.recv().await {
+        while gap().is_none() {
+            sleep(POLL).await;
+        }
+        sleep(gap().unwrap_or_default()).await;
+        to.send((Instant::now(), frame)).await?;
+    }
+    Ok(())
+}
