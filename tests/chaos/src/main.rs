@@ -31,7 +31,7 @@ fn main() -> ExitCode {
     match run(&Cli::parse()) {
         Ok(code) => code,
         Err(error) => {
-            report::say(&format!("harness broken: {error:#}"));
+            report::print_failure(&format!("harness broken: {error:#}"));
             ExitCode::from(2)
         }
     }
@@ -96,7 +96,7 @@ async fn play(folder: &Path, cli: &Cli, rows: &[&'static Row]) -> Result<u8> {
     let closed = house.close().await;
     let status = report::finish(&played, start.elapsed(), cli.part)?;
     if let Err(error) = closed {
-        report::say(&format!("FAIL at the end of a cluster: {error:#}"));
+        report::print_failure(&format!("at the end of a cluster: {error:#}"));
         return Ok(status.max(1));
     }
     Ok(status)

@@ -21,6 +21,11 @@ pub(crate) fn say(text: &str) {
     let _ = writeln!(out, "{text}").and_then(|()| out.flush());
 }
 
+/// Prints a failure with the prefix by which `tests/quick.rs` finds it.
+pub(crate) fn print_failure(text: &str) {
+    say(&format!("failed: {text}"));
+}
+
 /// A row that was played.
 pub(crate) struct Played {
     pub(crate) row: &'static Row,
@@ -51,7 +56,12 @@ impl Played {
     }
 
     fn details(&self) -> Vec<String> {
-        let mut lines = self.figures.notes.clone();
+        [self.figures.notes.clone(), self.reasons()].concat()
+    }
+
+    /// Why the row did not pass.
+    fn reasons(&self) -> Vec<String> {
+        let mut lines = Vec::new();
         match &self.verdict {
             Verdict::Pass => {}
             Verdict::Fail(violations) => {
@@ -137,6 +147,9 @@ pub(crate) fn finish(played: &[Played], took: Duration, part: Option<(usize, usi
         let rows: Vec<Value> = played.iter().map(Played::json).collect();
         std::fs::write(&path, serde_json::to_vec_pretty(&json!({"rows": rows}))?)?;
         say(&format!("written: {}", path.display()));
+    }
+    for failed in played.iter().filter(|played| played.verdict.status() != 0) {
+        print_failure(&format!("{}: {}", failed.row.ids.join(" "), failed.reasons().join("; ")));
     }
     Ok(played.iter().map(|played| played.verdict.status()).max().unwrap_or_default())
 }

@@ -1,21 +1,33 @@
 //! The fault lab as two tests that can run at once: the rows of the gate, and in full all of the quick profile.
 
-use std::io;
-use std::process::{Command, ExitStatus};
+use std::io::{BufRead as _, BufReader, Write as _};
+use std::process::{Command, Stdio};
 
-fn played(part: &str) -> io::Result<ExitStatus> {
-    let profile = woad_tests::sized("gate", "quick");
-    Command::new(env!("CARGO_BIN_EXE_woad-chaos")).args(["--profile", profile, "--part", part]).status()
+use anyhow::{Context as _, Result, ensure};
+
+/// Runs a part of the rows. The error names the failed rows, because CI may keep only the end of the output.
+fn run_part(part: &str) -> Result<()> {
+    let mut lab = Command::new(env!("CARGO_BIN_EXE_woad-chaos"))
+        .args(["--profile", woad_tests::sized("gate", "quick"), "--part", part])
+        .stdout(Stdio::piped())
+        .spawn()?;
+    let mut failures = Vec::new();
+    for line in BufReader::new(lab.stdout.take().context("no standard output")?).lines() {
+        let line = line?;
+        writeln!(std::io::stdout(), "{line}")?;
+        failures.extend(line.strip_prefix("failed: ").map(str::to_owned));
+    }
+    let status = lab.wait()?;
+    ensure!(status.success(), "the fault lab ended with {status}\n{}", failures.join("\n"));
+    Ok(())
 }
 
 #[test]
-fn every_row_of_the_first_half_passes() {
-    let status = played("1/2").unwrap();
-    assert!(status.success(), "{status}: 1 is a broken promise or a row not exercised, 2 a broken lab");
+fn every_row_of_the_first_half_passes() -> Result<()> {
+    run_part("1/2")
 }
 
 #[test]
-fn every_row_of_the_second_half_passes() {
-    let status = played("2/2").unwrap();
-    assert!(status.success(), "{status}: 1 is a broken promise or a row not exercised, 2 a broken lab");
+fn every_row_of_the_second_half_passes() -> Result<()> {
+    run_part("2/2")
 }
