@@ -41,6 +41,11 @@ async fn the_next_leader_ends_the_deletion_of_a_group_that_a_killed_one_began() 
 
     let leader = world.cluster.leader(&[0, 1, 2]).await?;
     let scim = scim.at(&world.node((leader + 1) % 3).https);
+    // Wait for a round of the job, so that the leader is killed in the pause before the next and cannot finish the deletion.
+    let small = format!("/Groups/{}", scim.group("small").await?);
+    scim.patch(&small, json!({"op": "add", "path": "members", "value": [{"value": people[0]}]})).await?;
+    scim.send(Method::DELETE, &small, None).await?.expect(204)?;
+    eventually("the job has run", LIMIT, async || steps(&world, leader).await.filter(|steps| *steps > 0)).await?;
     scim.send(Method::DELETE, &format!("/Groups/{group}"), None).await?.expect(204)?;
     world.cluster.nodes[leader].kill().await?;
     let survivors: Vec<usize> = (0..3).filter(|place| *place != leader).collect();

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
 use serde_json::Value;
-use woad_tests::{Realm, eventually, program};
+use woad_tests::{Node, Realm, eventually, program};
 
 use crate::world::World;
 
@@ -28,6 +28,12 @@ fn copy(from: &Path, to: &Path) -> Result<()> {
     Ok(())
 }
 
+/// A member's entry in the cluster status at `node`.
+async fn member(node: &Node, id: u64) -> Option<Value> {
+    let status = node.status().await.ok()?;
+    status.get("members")?.as_array()?.iter().find(|member| member["id"] == id).cloned()
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_folder_put_back_is_refused_by_the_leader_and_its_node_joins_again_with_one_command() -> Result<()> {
     let mut world = World::new().await?;
@@ -47,9 +53,8 @@ async fn a_folder_put_back_is_refused_by_the_leader_and_its_node_joins_again_wit
         world.node(leader).admin.post(&path, &Realm::client_body(&format!("later-{number}"))).await?.expect(201)?;
     }
     let last = world.node(leader).figure("last_log").await?;
-    let node = world.node(gone);
-    let has_all = async || (node.figure("applied").await.ok()? >= last).then_some(());
-    eventually("the follower has it all", LIMIT, has_all).await?;
+    let has_all = async || (member(world.node(leader), id).await?["matched"].as_u64()? >= last).then_some(());
+    eventually("the leader knows that the follower has it all", LIMIT, has_all).await?;
     world.cluster.nodes[gone].terminate().await?;
     ensure!(world.cluster.leader(&[leader, (leader + 2) % 3]).await? == leader, "the leader is still the same");
     fs::remove_dir_all(&data)?;
@@ -63,12 +68,8 @@ async fn a_folder_put_back_is_refused_by_the_leader_and_its_node_joins_again_wit
     };
     let said = eventually("the node says that it was refused", LIMIT, refused).await?.0;
     ensure!(said.contains("join again"), "{said}");
-    let seen = world.node(leader).status().await?;
-    let behind = seen.get("members").and_then(Value::as_array).into_iter().flatten();
-    ensure!(
-        behind.clone().any(|member| member.get("id").and_then(Value::as_u64) == Some(id) && member["behind"] == true),
-        "the leader shows it: {seen}"
-    );
+    let is_behind = async || member(world.node(leader), id).await.filter(|member| member["behind"] == true);
+    eventually("the leader shows that the node is behind", LIMIT, is_behind).await?;
     ensure!(node.status().await?["fault"].as_str().is_some_and(|fault| fault.contains("join again")), "it shows it");
     let answer = node.https.introspect(&world.client, &token).await?;
     ensure!(answer.active().is_none(), "it introspects: {}", answer.body);
