@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 use raft_store::backup::BackupSource;
 use raft_store_core::{Freshness, Request, Store};
 use tokio::runtime::Runtime;
-use tokio_util::sync::CancellationToken;
+use tokio_util::sync::{CancellationToken, DropGuard};
 use woad_admin::{BackupStatus, Question};
 use woad_identity::settings::{self, BackupSchedule, Drills};
 
@@ -72,11 +72,12 @@ impl Follow {
     async fn run(self) {
         let leadership = Leadership::of(Arc::clone(&self.member));
         let mut runner: Option<Runner> = None;
+        let mut last_shipment: Option<DropGuard> = None;
         let mut asked = None::<Instant>;
         while tokio::time::timeout(LOOK, self.stop.cancelled()).await.is_err() {
             let Some((schedule, drills)) = self.settings().await else { continue };
             let Some(schedule) = schedule else {
-                runner = None;
+                (runner, last_shipment) = (None, None);
                 self.board.set(None);
                 self.source.keep_log(None);
                 self.metrics.show(None);
@@ -84,9 +85,10 @@ impl Follow {
             };
             let leads = leadership.is_held();
             self.board.is_own.store(leads, Ordering::Relaxed);
+            drop(last_shipment.take_if(|_| leads || self.knows_another_leader()));
             if !leads {
                 if let Some(runner) = runner.take().filter(|_| !self.knows_another_leader()) {
-                    runner.stop_and_ship_log();
+                    last_shipment = Some(runner.stop_and_ship_log());
                 }
                 if asked.is_none_or(|asked| asked.elapsed() >= ASK) {
                     asked = Some(Instant::now());

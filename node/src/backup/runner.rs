@@ -24,6 +24,8 @@ use crate::leadership::Leadership;
 const AGAIN: Duration = Duration::from_secs(30);
 /// Time between two attempts to have a quorum confirm this leader.
 const FENCE_RETRY: Duration = Duration::from_millis(250);
+/// Time between two attempts to ship the log after the quorum was lost.
+const LAST_SHIPMENT_RETRY: Duration = Duration::from_secs(5);
 
 pub(super) type Failure = Box<dyn std::error::Error + Send + Sync>;
 
@@ -72,12 +74,18 @@ impl Runner {
         Self { schedule: kept, work, stop: stop.drop_guard() }
     }
 
-    /// Stops the schedule, and ships the log once more in the background. For a leader that has lost its quorum: no other node may
-    /// be left to save its last entries.
-    pub(super) fn stop_and_ship_log(self) {
+    /// Stops the schedule, and ships the rest of the log in the background, until that succeeds or the guard is dropped. For a
+    /// leader that has lost its quorum: no other node may be left to save its last entries.
+    pub(super) fn stop_and_ship_log(self) -> DropGuard {
         let Self { work, stop, .. } = self;
         drop(stop);
-        tokio::spawn(async move { work.ship_unsaved().await });
+        let stop = CancellationToken::new();
+        tokio::spawn(stop.clone().run_until_cancelled_owned(async move {
+            while !work.ship_unsaved().await {
+                tokio::time::sleep(LAST_SHIPMENT_RETRY).await;
+            }
+        }));
+        stop.drop_guard()
     }
 }
 

@@ -24,11 +24,11 @@ impl Work {
         }
     }
 
-    /// Ships the entries that are not saved yet, if there is a backup that they follow.
-    pub(super) async fn ship_unsaved(&self) {
+    /// Ships the entries that are not saved yet, if there is a backup that they follow. Returns `false` if that failed.
+    pub(super) async fn ship_unsaved(&self) -> bool {
         let saved = self.board.get().unwrap_or_default();
         if saved.newest.is_none() {
-            return;
+            return true;
         }
         let begun_ms = wall_ms();
         match self.ship(saved.saved_index, saved.saved_ms.unwrap_or_default()).await {
@@ -40,8 +40,10 @@ impl Work {
             Err(error) => {
                 tracing::warn!(%error, place = self.schedule.to, "the log is not saved; it is tried again");
                 self.board.change(|status| status.log_fault = error.to_string());
+                return false;
             }
         }
+        true
     }
 
     async fn is_schedule_current(&self) -> Result<bool, Failure> {

@@ -1,7 +1,10 @@
 //! The backups of a leader whose followers are gone.
 
+use std::fs;
+use std::time::Duration;
+
 use anyhow::{Result, ensure};
-use woad_tests::{Cluster, Setup};
+use woad_tests::{Cluster, Setup, eventually};
 
 use crate::operator::{self, all_saved, another_backup, done};
 
@@ -18,10 +21,16 @@ async fn a_leader_that_loses_its_quorum_saves_the_last_acknowledged_writes() -> 
     let leader = cluster.leader(&[0, 1, 2]).await?;
     let backed_up = cluster.node(leader)?.figure("applied").await?;
     done(cluster.node(leader)?, &["realm", "create", "last", "--issuer", "https://last.example.org"]).await?;
+    // The same outage takes the backup target away for a while.
+    let unmounted = folder.path().join("unmounted");
+    fs::rename(&path, &unmounted)?;
     let followers = [(leader + 1) % 3, (leader + 2) % 3];
     for follower in followers {
         cluster.node_mut(follower)?.kill().await?;
     }
+    let has_failed = async || cluster.node(leader).ok()?.log().contains("the log is not saved").then_some(());
+    eventually("the first shipment fails", Duration::from_secs(30), has_failed).await?;
+    fs::rename(&unmounted, &path)?;
     ensure!(all_saved(cluster.node(leader)?, &place).await? > backed_up);
 
     for follower in followers {
