@@ -101,6 +101,26 @@ async fn each_refusal_says_whether_to_try_again() {
     assert!(matches!(sent(&[]).await, Err(MailFault::Unanswered(_))), "it has the mail, and says nothing");
 }
 
+#[tokio::test]
+async fn a_failure_counts_against_the_email_once_the_sender_is_accepted() {
+    assert!(matches!(sent(&[("RCPT", "not SMTP")]).await, Err(MailFault::Later(_))));
+    let hanging: [(Answers, bool); 2] = [(&[("MAIL", "")], false), (&[("RCPT", "")], true)];
+    for (answers, is_email_at_fault) in hanging {
+        let (server, received) = server(answers).await;
+        let skip_timeout = async {
+            while !received.lock().unwrap().contains(answers[0].0) {
+                tokio::task::yield_now().await;
+            }
+            tokio::time::pause();
+        };
+        let letter = letter("");
+        let (offered, ()) = tokio::join!(server.offer(&letter), skip_timeout);
+        tokio::time::resume();
+        let kind = if is_email_at_fault { MailFault::Later } else { MailFault::Server };
+        assert_eq!(offered.err(), Some(kind("the mail server took longer than 30 s".to_owned())));
+    }
+}
+
 /// The password travels by TLS alone, which the server's certificate must vouch for.
 #[tokio::test]
 async fn a_login_is_for_the_right_server_alone() {

@@ -7,7 +7,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+use tokio::time::timeout;
 use woad_admission::Source;
+
+use crate::FetchError;
 
 /// What a request is for. Each purpose has places of its own: servers that are slow to take one kind of request delay no
 /// other kind.
@@ -86,9 +89,19 @@ impl Default for Slots {
 }
 
 impl Slots {
+    /// Takes a slot. A webhook waits for only a third of its time limit, because the outbox can queue it again: a server that shares
+    /// its IP address with hanging ones must not time out together with them.
+    pub(crate) async fn take(&self, purpose: Purpose, addresses: &[SocketAddr]) -> Result<Slot, FetchError> {
+        let slot = self.wait_for(purpose, addresses);
+        if purpose == Purpose::Webhooks {
+            return Ok(timeout(purpose.longest() / 3, slot).await.map_err(|_| FetchError::NoSlot)??);
+        }
+        Ok(slot.await?)
+    }
+
     /// Waits for a slot of the server at these addresses, then for one of the purpose: who waits for a server keeps nothing
     /// that others need.
-    pub(crate) async fn take(&self, purpose: Purpose, addresses: &[SocketAddr]) -> io::Result<Slot> {
+    async fn wait_for(&self, purpose: Purpose, addresses: &[SocketAddr]) -> io::Result<Slot> {
         let server = addresses.first().map_or(Source::Local, |address| Source::of(address.ip()));
         // Closed only with the process.
         let server = self.of(purpose, server).acquire_owned().await.map_err(io::Error::other)?;
@@ -110,5 +123,20 @@ impl Slots {
         servers.retain(|_, slots| Arc::strong_count(slots) > 1);
         let new = || Arc::new(Semaphore::new(purpose.places_of_server()));
         Arc::clone(servers.entry((purpose, server)).or_insert_with(new))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_webhook_behind_hanging_requests_is_given_back_before_it_times_out() {
+        let (slots, server) = (Slots::default(), [SocketAddr::from(([127, 0, 0, 1], 443))]);
+        let take = || slots.take(Purpose::Webhooks, &server);
+        let hanging = [take().await.unwrap(), take().await.unwrap()];
+        assert!(matches!(timeout(Purpose::Webhooks.longest() / 2, take()).await, Ok(Err(FetchError::NoSlot))));
+        drop(hanging);
+        assert!(take().await.is_ok());
     }
 }

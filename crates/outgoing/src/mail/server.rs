@@ -5,6 +5,7 @@ use std::io;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use lettre::address::Envelope;
 use lettre::message::Mailbox;
 use lettre::transport::smtp::Error;
 use lettre::transport::smtp::authentication::{Credentials, Mechanism};
@@ -12,7 +13,7 @@ use lettre::transport::smtp::client::{AsyncSmtpConnection, Certificate, TlsParam
 use lettre::transport::smtp::commands::{Data, Mail, Rcpt};
 use lettre::transport::smtp::extension::{ClientId, Extension, MailParameter};
 use tokio::sync::OnceCell;
-use tokio::time::timeout;
+use tokio::time::{Instant, timeout, timeout_at};
 use zeroize::Zeroizing;
 
 use super::{Letter, MailFault};
@@ -88,15 +89,26 @@ impl MailServer {
     /// # Errors
     /// See [`MailFault`]; never [`MailFault::Unanswered`].
     pub async fn offer(&self, letter: &Letter<'_>) -> Result<Offered, MailFault> {
-        let late = || MailFault::Server(format!("the mail server took longer than {} s", OFFER.as_secs()));
-        timeout(OFFER, self.prepare(letter)).await.unwrap_or_else(|_| Err(late()))
+        let (message, deadline) = (letter.message(&self.from)?, Instant::now() + OFFER);
+        let late = || format!("the mail server took longer than {} s", OFFER.as_secs());
+        let begun = timeout_at(deadline, self.begin_transaction(message.envelope())).await;
+        let mut connection = begun.map_err(|_| MailFault::Server(late()))??;
+        // The server works, so a failure from here on counts against this email. Otherwise a few recipients at which the server
+        // hangs would be retried without backoff, and occupy every connection.
+        let name_recipients = async {
+            for to in message.envelope().to() {
+                connection.command(Rcpt::new(to.clone(), Vec::new())).await?;
+            }
+            connection.command(Data).await
+        };
+        timeout_at(deadline, name_recipients).await.map_err(|_| MailFault::Later(late()))?.map_err(of_mail)?;
+        Ok(Offered { connection, message: message.formatted() })
     }
 
-    async fn prepare(&self, letter: &Letter<'_>) -> Result<Offered, MailFault> {
-        let message = letter.message(&self.from)?;
+    /// Connects and sends `MAIL FROM`.
+    async fn begin_transaction(&self, envelope: &Envelope) -> Result<AsyncSmtpConnection, MailFault> {
         let server = |error: Error| MailFault::Server(said(&error));
         let mut connection = self.connect().await?;
-        let envelope = message.envelope();
         let mut addresses = envelope.from().into_iter().chain(envelope.to());
         let is_ascii = addresses.all(|address| address.user().is_ascii() && address.domain().is_ascii());
         let options = if is_ascii {
@@ -107,11 +119,7 @@ impl MailServer {
             return Err(MailFault::Refused("the mail server takes no addresses beyond ASCII".to_owned()));
         };
         connection.command(Mail::new(envelope.from().cloned(), options)).await.map_err(server)?;
-        for to in envelope.to() {
-            connection.command(Rcpt::new(to.clone(), Vec::new())).await.map_err(of_mail)?;
-        }
-        connection.command(Data).await.map_err(of_mail)?;
-        Ok(Offered { connection, message: message.formatted() })
+        Ok(connection)
     }
 
     async fn connect(&self) -> Result<AsyncSmtpConnection, MailFault> {
@@ -175,13 +183,7 @@ impl Offered {
 #[expect(clippy::needless_pass_by_value, reason = "for `map_err`")]
 fn of_mail(error: Error) -> MailFault {
     let text = said(&error);
-    if error.is_permanent() {
-        MailFault::Refused(text)
-    } else if error.is_transient() {
-        MailFault::Later(text)
-    } else {
-        MailFault::Server(text)
-    }
+    if error.is_permanent() { MailFault::Refused(text) } else { MailFault::Later(text) }
 }
 
 /// The server's words, or what went wrong before it said any.

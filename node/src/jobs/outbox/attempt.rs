@@ -187,6 +187,7 @@ fn of_webhook(done: Result<(), FetchError>) -> Outcome {
         }
         // One that takes the connection and drops it may have the message, and is not to be asked every second for four days.
         Err(error @ (FetchError::Status(_) | FetchError::Http(_))) => Outcome::Later(error.to_string()),
+        Err(FetchError::NoSlot) => Outcome::NotTried,
         Err(error) => Outcome::Unreachable(error.to_string()),
     }
 }

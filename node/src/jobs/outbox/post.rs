@@ -61,7 +61,8 @@ impl Post {
             let outcome = Attempt { post: &post, work: &work, at: &message.key, kind }.run().await;
             work.metrics.outbox.attempt(kind, &outcome);
             let why = if let Outcome::Unreachable(why) = &outcome { Some(why) } else { None };
-            let is_news = post.lanes.lock().leave(kind, &host, &message.key, why.is_none());
+            let reached = (!matches!(outcome, Outcome::NotTried)).then_some(why.is_none());
+            let is_news = post.lanes.lock().leave(kind, &host, &message.key, reached);
             if let Some(why) = why.filter(|_| is_news) {
                 tracing::warn!(
                     kind = kind.name(),

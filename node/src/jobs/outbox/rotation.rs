@@ -23,7 +23,8 @@ impl QueueRotation {
         due.sort_by_key(|message| message.row.priority());
         for message in due {
             let Ok(queue) = Queue::of(&message.key, &message.row) else { continue };
-            let served = before.get(&queue).copied().unwrap_or_default();
+            // A queue joins at the back: one that returns after each failure must not overtake those that have waited.
+            let served = before.get(&queue).copied().unwrap_or(self.attempts);
             let position = positions.entry(queue.clone()).or_insert(0_usize);
             *position += 1;
             self.last_served.insert(queue.clone(), served);
@@ -46,21 +47,36 @@ mod tests {
 
     use super::*;
 
+    fn email((number, (realm, priority)): (u8, (&str, u32))) -> Stored<Outbox> {
+        let row = Message { kind: 1, state: 1, priority, ..Message::default() };
+        Stored::<Outbox>::uncommitted((realm.to_owned(), MessageId([number; 16])), row)
+    }
+
+    /// Offers the messages to one free connection, and returns the number of the one that gets it.
+    fn send_one(rotation: &mut QueueRotation, due: Vec<Stored<Outbox>>) -> u8 {
+        let mut chosen = None;
+        rotation.offer(due, |message| *chosen.get_or_insert(message.key.1) == message.key.1);
+        chosen.unwrap().0[0]
+    }
+
+    #[test]
+    fn queues_that_return_after_each_failure_do_not_overtake_one_that_waits() {
+        let mut rotation = QueueRotation::default();
+        let sent =
+            ["a", "b"].map(|failing| send_one(&mut rotation, vec![email((0, (failing, 2))), email((1, ("z", 2)))]));
+        assert_eq!(sent, [0, 1]);
+    }
+
     #[test]
     fn with_one_free_connection_realms_take_turns_and_each_sends_its_urgent_messages_first() {
         let (urgent, bulk) = (2, 5);
         let emails = [("a", bulk), ("a", urgent), ("a", urgent), ("a", urgent), ("b", bulk), ("b", bulk)];
-        let email = |(number, (realm, priority)): (u8, (&str, u32))| {
-            let row = Message { kind: 1, state: 1, priority, ..Message::default() };
-            Stored::<Outbox>::uncommitted((realm.to_owned(), MessageId([number; 16])), row)
-        };
         let mut waiting: Vec<_> = (0..).zip(emails).map(email).collect();
         let (mut rotation, mut sent) = (QueueRotation::default(), Vec::new());
         while !waiting.is_empty() {
-            let mut chosen = None;
-            rotation.offer(waiting.clone(), |message| *chosen.get_or_insert(message.key.1) == message.key.1);
-            waiting.retain(|message| Some(message.key.1) != chosen);
-            sent.push(chosen.unwrap().0[0]);
+            let number = send_one(&mut rotation, waiting.clone());
+            waiting.retain(|message| message.key.1.0[0] != number);
+            sent.push(number);
         }
         assert_eq!(sent, [1, 4, 2, 5, 3, 0]);
     }
