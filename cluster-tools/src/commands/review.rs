@@ -122,7 +122,10 @@ fn held_notes(answer: &Value) -> String {
     let held = list(answer, "reviews").iter().filter(|review| cell(review, "state") == "held");
     let note = |review: &Value| {
         let (id, count) = (cell(review, "id"), cell(review, "held"));
-        format!("campaign {id} would withdraw {count} unanswered: woadctl review approve, extend or cancel\n")
+        format!(
+            "campaign {id} would withdraw {count} unanswered (a group's role from all its members): \
+             woadctl review approve, extend or cancel\n"
+        )
     };
     held.map(note).collect()
 }
