@@ -209,9 +209,8 @@ impl States {
     ) -> Result<Restored, Failure> {
         let Self { point, last } = self;
         let (revision, time) = changes.point;
-        let life = restore::life_of(last.position().0) + 1;
         let restored = restore::Restored {
-            life,
+            life: restoring.next_incarnation(&last),
             point: revision,
             point_time: time,
             backup: plan.point.backup.manifest.name.clone(),

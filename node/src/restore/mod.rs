@@ -151,6 +151,7 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Failur
     let credentials = args.credentials.clone().map(Credentials::file);
     let target = Target::open(&args.from, credentials.as_ref())?;
     let mut catalogue = target.catalogue().await?;
+    let saved_indexes = plan::saved_indexes(&catalogue);
     plan::leave_out(&mut catalogue, &args.without)?;
     let life = plan::life(&catalogue, args.cluster.as_deref(), &bundle.cluster.to_string())?;
     let plan = plan::plan(life, args.until, &keys)?;
@@ -168,15 +169,16 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Failur
     let reading = Instant::now();
     let password = scrub::hashed(args.copy.test_password.as_ref())?;
     let scrubbing = args.copy.scrub.then(|| TwoLives::begin(config)).transpose()?;
-    let restoring = match &scrubbing {
+    let mut restoring = match &scrubbing {
         Some(lives) => lives.restoring()?,
         None => Restoring::begin(Options::from(config).into())?,
     };
+    restoring.skip_incarnations_of(saved_indexes);
     let states = build::states(&restoring, &target, &plan, &keys, &cluster_keys).await?;
     let mut withdrawals = states.compare(withdrawals_since)?;
     for author in &args.leave_out {
         let left = withdrawals.without_author(author)?;
-        writeln!(out, "left out: what {author} did after that moment ({left} changes)").map_err(stdout())?;
+        writeln!(out, "left out: what {author} did after that moment ({left} revocations)").map_err(stdout())?;
     }
     let changes = build::Changes {
         plan: states.compare(|past, last| RestorePlan::new(past, last, withdrawals))?,

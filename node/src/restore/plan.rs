@@ -235,6 +235,16 @@ impl Plan<'_> {
     }
 }
 
+/// The highest log index that each cluster has saved, also in a damaged backup.
+pub(super) fn saved_indexes(catalogue: &Catalogue) -> Vec<u64> {
+    let highest = |life: &Life| {
+        let backups = life.backups.iter().map(|backup| backup.manifest.about.index);
+        let damaged = life.damaged.iter().map(|backup| backup.index);
+        life.segments.iter().map(|segment| segment.last_index).chain(backups).chain(damaged).max()
+    };
+    catalogue.lives.iter().filter_map(highest).collect()
+}
+
 #[cfg(test)]
 #[path = "plan_test.rs"]
 mod tests;

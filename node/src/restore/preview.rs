@@ -50,7 +50,8 @@ pub(super) fn write_newer_clusters(catalogue: &Catalogue, restored: &Life, out: 
             writeln!(
                 out,
                 "\nWarning: cluster {} has newer backups here, up to {}. If it was restored from this cluster, its revocations are \
-                 neither repeated nor listed: restore with its recovery bundle instead.",
+                 neither repeated nor listed: restore with its recovery bundle instead, or pass --end-tokens and repeat them \
+                 yourself.",
                 other.cluster,
                 utc(until)
             )?;
@@ -114,7 +115,9 @@ pub(super) fn write_plan(
     writeln!(out, "{tokens}")?;
     writeln!(
         out,
-        "Signing keys stay, so tokens of the old cluster are accepted: stop whatever is left of it before you start this one."
+        "Signing keys stay, so tokens of the old cluster are accepted: stop whatever is left of it before you start this one. \
+         If an earlier restore of these backups left neither a backup there nor its data directory here, its access tokens may be \
+         accepted too, even with --end-tokens, until they expire or you run woadctl key withdraw."
     )
 }
 

@@ -182,14 +182,16 @@ fn slots(file: &File) -> [io::Result<Option<Record>>; 2] {
     })
 }
 
+/// The newest record of a folder's sentinel, if it has one that can be read.
+fn newest_record(folder: &Path) -> Option<Record> {
+    let file = File::open(folder.join(FILE)).ok()?;
+    slots(&file).into_iter().filter_map(|slot| slot.ok().flatten()).max_by_key(|record| record.sequence)
+}
+
 /// How the write-ahead log may end beside this sentinel, and how far it was synced at least. To be asked before the
 /// database is opened. Without a sentinel to trust nothing is forgiven: the folder is a new one, or refused anyway.
 pub(super) fn end_of_log(folder: &Path) -> (End, Option<Synced>) {
-    let newest = File::open(folder.join(FILE)).ok().and_then(|file| {
-        let records = slots(&file).into_iter().filter_map(|slot| slot.ok().flatten());
-        records.max_by_key(|record| record.sequence)
-    });
-    match newest {
+    match newest_record(folder) {
         // A version that did not note it may have written until the power went.
         Some(record) if record.boot.is_empty() || record.boot != wal::boot_id() => (End::Torn, record.synced),
         _ => (End::Whole, None),
@@ -257,6 +259,11 @@ impl Sentinel {
         let record = slots.into_iter().filter_map(|slot| slot.ok().flatten()).max_by_key(|record| record.sequence);
         let record = record.ok_or_else(|| SentinelError::Damaged(path.clone()))?;
         Ok(Self::over(path, file, record))
+    }
+
+    /// The index of the last log entry that a folder's sentinel has noted, if any.
+    pub(crate) fn last_index(folder: &Path) -> Option<u64> {
+        Some(optional_log_id_from(newest_record(folder)?.last).ok()??.index)
     }
 
     /// Compares with what the database holds.

@@ -3,6 +3,7 @@
 //! Everything is built in a folder within the data folder. Once it is complete and marked so, what was in the data folder
 //! is moved aside within it, and the new files take its place; after a crash the node's next start goes on with that.
 
+use std::collections::BTreeSet;
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -30,6 +31,9 @@ const READY: &str = "ready";
 const PLACING: &str = "placing";
 /// Steps that are written at once.
 const STEPS: usize = 256;
+/// Incarnations that a restore skips at most. The domain records all of them in one transaction, and a stray file with an absurd
+/// index must not prevent a restore.
+const MAX_SKIPPED_INCARNATIONS: u64 = 256;
 
 /// Why nothing was restored.
 #[derive(Debug, thiserror::Error)]
@@ -70,6 +74,8 @@ pub struct Restoring {
     env: SharedEnv,
     options: Options,
     folder: PathBuf,
+    /// The incarnations of other known clusters.
+    used_incarnations: BTreeSet<u64>,
     _lock: DataLock,
 }
 
@@ -103,7 +109,27 @@ impl Restoring {
         let folder = options.data_dir.join(FOLDER);
         remove(&folder)?;
         fs::create_dir(&folder)?;
-        Ok(Self { env: SharedEnv::system(), options, folder, _lock: lock })
+        // Earlier restores have moved the clusters that they replaced into subdirectories.
+        let members =
+            fs::read_dir(&options.data_dir)?.flatten().map(|entry| entry.path()).chain([options.data_dir.clone()]);
+        let replaced = members.filter_map(|member| Sentinel::last_index(&member));
+        let mut restoring =
+            Self { env: SharedEnv::system(), options, folder, used_incarnations: BTreeSet::new(), _lock: lock };
+        restoring.skip_incarnations_of(replaced);
+        Ok(restoring)
+    }
+
+    /// Notes log indexes of other clusters, which earlier restores of the same backups may have created. A new cluster with the
+    /// same incarnation would accept their tokens as its own. Clusters in the data directory are noted already.
+    pub fn skip_incarnations_of(&mut self, indexes: impl IntoIterator<Item = u64>) {
+        self.used_incarnations.extend(indexes.into_iter().map(|index| index >> INCARNATION_BITS));
+    }
+
+    /// The incarnation of the new cluster: above that of the `last` state, and of every other known cluster.
+    #[must_use]
+    pub fn next_incarnation(&self, last: &Rebuild) -> u64 {
+        let own = last.progress.log_id.map_or(0, |id| id.index >> INCARNATION_BITS);
+        self.used_incarnations.range(own..=own + MAX_SKIPPED_INCARNATIONS).next_back().unwrap_or(&own) + 1
     }
 
     /// Begins to take a copy of the state.
@@ -144,7 +170,7 @@ impl Restoring {
         let fresh = keyring::wrapped(&fresh, &key, &fill).map_err(state)?;
         let anew = Anew::of(&self.env, &self.options, node)?;
         let old = last.progress.log_id.ok_or_else(|| state("the last state has no position"))?;
-        let incarnation = (old.index >> INCARNATION_BITS) + 1;
+        let incarnation = self.next_incarnation(last);
         let from = last.view(|view| cluster_record::get(view))?.map(|record| record.id.to_string()).unwrap_or_default();
         let address = self.options.peer_advertise.clone();
         // Determined at the time of the point: later its records would count as expired.

@@ -13,3 +13,4 @@ mod places;
 #[path = "../../../crates/backup/tests/targets/store.rs"]
 mod store;
 mod stream;
+mod twice;

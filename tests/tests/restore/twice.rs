@@ -1,0 +1,46 @@
+//! Several restores of the same backup, as when the first one chose the wrong time.
+
+use std::fs;
+
+use anyhow::{Result, ensure};
+use serde_json::json;
+use woad_tests::{Cluster, Setup};
+
+use crate::operator::{self, done, restore, said};
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn tokens_of_an_earlier_restore_of_the_same_backup_are_not_accepted() -> Result<()> {
+    let folder = tempfile::tempdir()?;
+    let (path, bundle) = (folder.path().join("backups"), folder.path().join("bundle.json"));
+    let target = operator::place(&path)?;
+    let mut cluster = Cluster::start(Setup { nodes: 1, ..Setup::default() }).await?;
+    fs::write(&bundle, &cluster.bundle)?;
+    let realm = cluster.realm(0, json!({})).await?;
+    let client = cluster.client(0, &realm, "job").await?;
+    let original = cluster.node(0)?.https.token(&client).await?;
+    done(cluster.node(0)?, &["backup", "create", "--to", target]).await?;
+
+    // The second restore knows its predecessor only from the data directory, the third only from a backup.
+    let mut superseded: Vec<String> = Vec::new();
+    for is_disk_lost in [false, false, true] {
+        let node = cluster.node_mut(0)?;
+        if is_disk_lost {
+            done(node, &["backup", "create", "--to", target]).await?;
+        }
+        node.terminate().await?;
+        if is_disk_lost {
+            fs::remove_dir_all(node.data())?;
+        }
+        let restored = restore(node, target, &bundle, &[])?;
+        ensure!(restored.status.success(), "{}", said(&restored));
+        node.start(None)?;
+        node.ready().await?;
+        ensure!(node.https.introspect(&client, &original).await?.active() == Some(true));
+        for token in &superseded {
+            let response = node.https.introspect(&client, token).await?;
+            ensure!(response.active() == Some(false), "after restore {}: {}", superseded.len() + 1, response.body);
+        }
+        superseded.push(node.https.token(&client).await?);
+    }
+    cluster.finish().await
+}
