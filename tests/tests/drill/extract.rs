@@ -84,3 +84,24 @@ async fn a_deleted_group_comes_back_with_its_members() -> Result<()> {
     ensure!(records.iter().all(|record| record.get("password").is_none()));
     world.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn members_of_a_group_with_a_role_return_only_if_their_removal_is_left_out() -> Result<()> {
+    let world = World::start().await?;
+    world.realm_call(&["role", "grant", "main", "auditor", "--group", "physics/muons"]).await?;
+    let before = world.back_up().await?["backup"]["index"].to_string();
+    world.realm_call(&["member", "remove", "main", "physics/muons", "anna"]).await?;
+    world.back_up().await?;
+    let author = format!("local:{}", rustix::process::getuid().as_raw());
+    for options in [&[][..], &["--leave-out", &author]] {
+        let extract = ["backup", "extract", "--group", "physics/muons", "--until", &before, "--to", "-"];
+        let output = world.on_backups(&extract, options).await?;
+        ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        let records = String::from_utf8(output.stdout)?;
+        ensure!(
+            records.contains("\"ben\"") && records.contains("\"anna\"") != options.is_empty(),
+            "{options:?}: {records}"
+        );
+    }
+    world.cluster.finish().await
+}

@@ -43,6 +43,10 @@ pub(crate) struct ExtractArgs {
     /// Write members of the group as well who were deleted since. They come back suspended.
     #[arg(long, requires = "group")]
     deleted_people: bool,
+    /// Do not repeat this author's later revocations, such as removing the members of a group that has a role. May be given
+    /// several times.
+    #[arg(long, value_name = "AUTHOR")]
+    leave_out: Vec<String>,
     /// A new file, mode 0600, for it holds personal data; - for standard output.
     #[arg(long, alias = "to", value_name = "FILE")]
     out: PathBuf,
@@ -66,7 +70,8 @@ pub(super) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Fa
     // Made first: a restore may take long, and would be for nothing.
     let file =
         if is_stdout { None } else { Some(private_file::create(&args.out).map_err(|error| broken(error.into()))?) };
-    let extracted = with_copy(&args.source, How::default(), operator, async |copy| {
+    let how = How { leave_out: &args.leave_out, ..How::default() };
+    let extracted = with_copy(&args.source, how, operator, async |copy| {
         let realm = realm(&copy.operator, args.realm.as_deref()).await?;
         let ids = list(&copy.report, "deleted_people").iter().filter_map(Value::as_str).map(str::to_owned).collect();
         let deleted = Deleted { ids: &ids, come_back: args.deleted_people };
@@ -133,7 +138,7 @@ fn warnings(report: &Value, realm: &str, wanted: Wanted<'_>) -> Vec<String> {
     {
         warnings.push(
             "access was narrowed after that time. Memberships that were removed since are in the file, unless their group has a \
-             role; woad restore without --yes lists both kinds"
+             role and --leave-out does not name their author; woad restore without --yes lists both kinds"
                 .to_owned(),
         );
     }

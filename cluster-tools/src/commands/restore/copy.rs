@@ -72,6 +72,8 @@ pub(crate) struct How<'a> {
     pub(crate) keep: Option<&'a Path>,
     /// Whether an older backup and the log must lead to the same state.
     pub(crate) prove: bool,
+    /// Authors whose later revocations are not repeated.
+    pub(crate) leave_out: &'a [String],
 }
 
 /// Restores a copy, starts it, and lets `work` use it. When this returns the node has ended and the folder is gone, whatever
@@ -167,6 +169,7 @@ impl Scratch {
             let until = last_second(until).unwrap_or_else(|| until.clone());
             command.arg(format!("--until={until}"));
         }
+        command.args(how.leave_out.iter().map(|author| format!("--leave-out={author}")));
         if how.prove {
             command.arg("--prove");
         }

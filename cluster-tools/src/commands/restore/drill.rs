@@ -25,7 +25,7 @@ pub(crate) struct DrillArgs {
 
 pub(in crate::commands) async fn run(operator: &Operator, args: DrillArgs) -> Result<(), Failure> {
     let begun = Instant::now();
-    let how = How { keep: args.keep.as_deref(), prove: true };
+    let how = How { keep: args.keep.as_deref(), prove: true, ..How::default() };
     let drilled = with_copy(&args.source, how, operator, async |copy| {
         let checks = check::all(copy).await;
         let restore = [("restore", copy.restored_in), ("start", copy.started_in)];
