@@ -419,8 +419,13 @@ async fn restrictions_are_listed_even_if_the_user_client_or_group_was_deleted_af
 DELETE /groups/name:staff/members/name:dan
 PATCH /users/name:dan {"emails":[{"value":"dan@example.org","primary":true}]}
 DELETE /users/name:dan
+POST /users/name:ann/linked/remove {"kind":"oidc","issuer":"https://idp.example","subject":"ann-there"}
+DELETE /users/name:ann
 PATCH /clients/old {"scope":"profile"}
 DELETE /clients/old
+PATCH /clients/wiki/policies {"files":{"open.cedar":null}}
+PUT /application-roles?role=wiki/reader {}
+DELETE /clients/wiki
 DELETE /groups/name:gone/members/name:bob
 DELETE /groups/name:gone
 "#,
@@ -435,5 +440,38 @@ DELETE /groups/name:gone
         assert!(is_listed(Some("dan"), &["before the deletion", change]), "{reverted:?}");
     }
     assert!(is_listed(None, &["client old: before the deletion", "scope"]), "{reverted:?}");
+    for change in ["Cedar policies changed", "role wiki/reader changed"] {
+        assert!(is_listed(None, &["client wiki: before the deletion", change]), "{reverted:?}");
+    }
+    assert!(is_listed(Some("ann"), &["returns without certificates"]), "{reverted:?}");
     assert!(is_listed(Some("bob"), &["removed from gone"]), "{reverted:?}");
+}
+
+#[tokio::test]
+async fn a_restriction_that_a_left_out_author_undid_is_listed() {
+    // The events, the line of the set-up that undoes each, and what is listed.
+    let cases = [
+        ("group.remove_member", "PUT /groups/name:desk/members/name:ann", "removed from desk"),
+        ("user.unlink_identity", "POST /users/name:ann/linked", "certificates, SSH keys or linked accounts changed"),
+        ("app_role.define", "PUT /application-roles?role=wiki/reader", "role wiki/reader changed"),
+        ("organisation.set", "PUT /organisations?group=cern", "organisation"),
+    ];
+    let past = restore_point().await;
+    for (event, undo, listed) in cases {
+        let mut last = past.fork(None).await;
+        last.run(changes().iter().find(|change| change.event == event).unwrap().request).await;
+        last.uid = 7;
+        last.run(SETUP.lines().find(|line| line.starts_with(undo)).unwrap()).await;
+        for (author, is_listed) in [("local:7", true), ("local:0", false)] {
+            let plan = |past: &View<'_>, last: &View<'_>| {
+                let mut withdrawals = restore::withdrawals_since(past, last)?;
+                withdrawals.without_author(author).unwrap();
+                RestorePlan::new(past, last, withdrawals)
+            };
+            let reverted =
+                past.store.look(|past| Ok(last.store.look(|last| plan(past, last)))).unwrap().unwrap().reverted;
+            let line = format!("a left-out author may have undone: {listed}");
+            assert_eq!(reverted.iter().any(|one| one.change.contains(&line)), is_listed, "{event}: {reverted:?}");
+        }
+    }
 }

@@ -163,6 +163,8 @@ impl Lifecycle for FakeNode {
 pub(crate) struct World {
     router: Router,
     pub(crate) store: Arc<MemoryStore>,
+    /// The Unix user who makes the calls.
+    pub(crate) uid: u32,
 }
 
 pub(crate) struct Answer {
@@ -197,7 +199,7 @@ impl World {
         let services = Services::new(store.clone(), metrics.clone());
         let lifecycle = Arc::new(FakeNode { services, running: Mutex::new(false) });
         let token = Some(OperatorToken::new(TOKEN).unwrap());
-        Self { router: crate::router(Admin { lifecycle, token }, metrics), store: memory }
+        Self { router: crate::router(Admin { lifecycle, token }, metrics), store: memory, uid: 0 }
     }
 
     /// A node of a cluster.
@@ -216,7 +218,7 @@ impl World {
 
     /// Sends a request as an operator on the local socket.
     pub(crate) async fn call(&self, method: &str, path: &str, headers: &[(&str, &str)], body: &str) -> Answer {
-        let mut request = Request::builder().method(method).uri(path).extension(Peer::Unix { uid: Some(0) });
+        let mut request = Request::builder().method(method).uri(path).extension(Peer::Unix { uid: Some(self.uid) });
         if !body.is_empty() && !headers.iter().any(|(name, _)| *name == "content-type") {
             request = request.header("content-type", "application/json");
         }

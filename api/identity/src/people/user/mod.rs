@@ -1,6 +1,6 @@
 //! People: who they are, whether they may act, how they are told apart.
 //!
-//! Writing functions return the record as it is after the change. A revision of zero means that this transaction wrote
+//! Writing functions return the record as it is after the change. `Revision::UNCOMMITTED` means that this transaction wrote
 //! it: its revision is then the commit's.
 
 pub(crate) mod administrators;

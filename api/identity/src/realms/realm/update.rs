@@ -82,7 +82,7 @@ impl Refusal for UpdateRealmError {
     }
 }
 
-/// Changes a realm. A revision of zero in the answer means that this transaction wrote the realm: its revision is then
+/// Changes a realm. `Revision::UNCOMMITTED` in the answer means that this transaction wrote the realm: its revision is then
 /// the commit's.
 ///
 /// # Errors

@@ -10,7 +10,8 @@ use super::compare::{Loss, ended_invitations, is_invitation_ended, losses};
 use super::distrust::PasswordReset;
 use super::kind::{self, Kind};
 use super::repeat::{is_role_deleted, left, lost_includes};
-use super::restriction::ChangesBeforeDeletion;
+use super::restriction::{AuditedChange, ChangeHistories};
+use super::user_tokens;
 use super::withdrawal::{Object, Withdrawal, Withdrawals};
 use crate::app_role::Assignments;
 use crate::client::registration::ClientOwners;
@@ -44,7 +45,7 @@ pub struct Collector<'a> {
     past: &'a View<'a>,
     last: &'a View<'a>,
     found: Vec<Withdrawal>,
-    before_deletion: ChangesBeforeDeletion,
+    histories: ChangeHistories,
     password_resets: Vec<PasswordReset>,
     /// The realms that events named, and whether they exist at the point.
     realms: BTreeMap<Arc<str>, Option<RealmId>>,
@@ -87,7 +88,7 @@ impl<'a> Collector<'a> {
             past,
             last,
             found: Vec::new(),
-            before_deletion: ChangesBeforeDeletion::default(),
+            histories: ChangeHistories::default(),
             password_resets: Vec::new(),
             realms,
             authors,
@@ -114,7 +115,10 @@ impl<'a> Collector<'a> {
             Err(_) => return Err(Abort::corrupt("audit event")),
         };
         if let (name, Some(realm)) = self.realm(event.chain)? {
-            self.before_deletion.add(self.past, self.last, &realm, &body)?;
+            if let Some(change) = AuditedChange::from_event(self.past, &realm, &body)? {
+                let author = self.author(Some(&realm), &body.actor)?;
+                self.histories.add(&realm, author, change);
+            }
             if let Some(user) = PasswordReset::user_of(&body) {
                 let author = self.author(Some(&realm), &body.actor)?;
                 self.password_resets.push(PasswordReset { author, realm: name, user });
@@ -150,7 +154,11 @@ impl<'a> Collector<'a> {
                 let end = body.changes.get("ends_ms").and_then(Value::as_u64).unwrap_or_default();
                 one.end_ms = if gives_back && end == 0 { u64::MAX } else { end };
             }
-            if self.matters(&mut one, exists.as_ref(), &body)? {
+            let matters = self.matters(&mut one, exists.as_ref(), &body)?;
+            let side_effect =
+                |realm| user_tokens::side_effect((self.past, self.last), realm, &one, event.revision, matters);
+            let side_effect = exists.as_ref().map(side_effect).transpose()?.flatten();
+            for mut one in matters.then_some(one).into_iter().chain(side_effect) {
                 one.author = match body.changes.get("author").and_then(Value::as_str) {
                     Some(author) => self.interned(author),
                     None => self.author(exists.as_ref(), &body.actor)?,
@@ -276,26 +284,31 @@ impl<'a> Collector<'a> {
         let of_chain = self.found.iter().filter(|one| one.realm == name);
         let latest: BTreeMap<_, bool> = of_chain.map(|one| ((one.kind, one.object.clone()), !one.gives_back)).collect();
         let touched: BTreeSet<Object> = latest.keys().map(|(_, object)| object.clone()).collect();
-        let author = self.interned("unknown");
-        for Loss { kind, object, end_ms } in losses {
-            let is_told = latest.get(&(kind, object.clone())).is_some_and(|takes| *takes);
+        for loss in losses {
+            let is_told = latest.get(&(loss.kind, loss.object.clone())).is_some_and(|takes| *takes);
             // Many events end tokens as well.
-            let follows = matches!(kind, Kind::UserTokens | Kind::ClientTokens) && touched.contains(&object);
+            let follows = matches!(loss.kind, Kind::UserTokens | Kind::ClientTokens) && touched.contains(&loss.object);
             if !is_told && !follows {
-                self.found.push(Withdrawal {
-                    kind,
-                    realm: Arc::clone(&name),
-                    object,
-                    author: Arc::clone(&author),
-                    when: self.last.now(),
-                    end_ms,
-                    place: u32::MAX,
-                    gives_back: false,
-                    stands: false,
-                    implied: false,
-                });
+                self.add_without_event(realm, loss)?;
             }
         }
+        Ok(())
+    }
+
+    fn add_without_event(&mut self, realm: &RealmId, Loss { kind, object, end_ms }: Loss) -> Result<(), Abort> {
+        let (realm, author) = (self.realm(realm.as_str())?.0, self.interned("unknown"));
+        self.found.push(Withdrawal {
+            kind,
+            realm,
+            object,
+            author,
+            when: self.last.now(),
+            end_ms,
+            place: u32::MAX,
+            gives_back: false,
+            stands: false,
+            implied: false,
+        });
         Ok(())
     }
 
@@ -319,24 +332,19 @@ impl<'a> Collector<'a> {
                 }
                 let now = keys::get(self.last, &realm.key, &key.key.1)?;
                 if now.map(|key| key.row.state()).transpose()?.is_none_or(is_retired) {
-                    let (name, author) = (self.realm(realm.key.as_str())?.0, self.interned("unknown"));
-                    self.found.push(Withdrawal {
-                        kind: Kind::SigningKey,
-                        realm: name,
-                        object: Object::Key(key.key.1),
-                        author,
-                        when: self.last.now(),
-                        end_ms: 0,
-                        place: u32::MAX,
-                        gives_back: false,
-                        stands: false,
-                        implied: false,
-                    });
+                    let loss = Loss { kind: Kind::SigningKey, object: Object::Key(key.key.1), end_ms: 0 };
+                    self.add_without_event(&realm.key, loss)?;
                 }
+            }
+            for user in user_tokens::unexplained((self.past, self.last), &realm.key, &self.found)? {
+                self.add_without_event(
+                    &realm.key,
+                    Loss { kind: Kind::UserTokens, object: Object::User(user), end_ms: 0 },
+                )?;
             }
         }
         let mut withdrawals = Withdrawals::of(self.found);
-        (withdrawals.before_deletion, withdrawals.password_resets) = (self.before_deletion, self.password_resets);
+        (withdrawals.histories, withdrawals.password_resets) = (self.histories, self.password_resets);
         Ok(withdrawals)
     }
 }

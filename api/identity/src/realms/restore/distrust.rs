@@ -10,7 +10,8 @@ use super::withdrawal::{Object, Withdrawal};
 use crate::event::Said;
 use crate::ids::UserId;
 
-/// An event that lets its author set a user's password in that user's name: a password link, or another email address.
+/// An event that lets its author set credentials in a user's name: a password link, another email address, or a linked
+/// certificate or account.
 #[derive(Clone, Debug)]
 pub(super) struct PasswordReset {
     pub(super) author: Arc<str>,
@@ -24,7 +25,9 @@ impl PasswordReset {
         let fields = event.changes.get("fields").and_then(Value::as_array);
         let changes_emails =
             event.what == "user.update" && fields.is_some_and(|all| all.iter().any(|name| name == "emails"));
-        (event.what == "link.create" || changes_emails).then(|| UserId::parse(&event.object).ok()).flatten()
+        (matches!(&*event.what, "link.create" | "user.link_identity") || changes_emails)
+            .then(|| UserId::parse(&event.object).ok())
+            .flatten()
     }
 }
 

@@ -29,17 +29,38 @@ pub(crate) struct HoldRule {
 pub(super) struct Holds {
     pub(super) count: usize,
     pub(super) steps: Vec<RestoreStep<'static>>,
-    /// Access that had expired in the last state, and that holding its deadline gives back.
-    pub(super) revived: Vec<Restriction>,
+    /// Access that had expired in the last state, and that holding its deadline gives back; and extensions that are not kept.
+    pub(super) listed: Vec<Restriction>,
+}
+
+impl Holds {
+    /// Lists an extension that is not kept, because a left-out author may have made it.
+    pub(super) fn list_lost_extension(
+        &mut self,
+        states: &Comparison<'_>,
+        realm: &RealmId,
+        holder: Holder,
+        what: &str,
+    ) -> Result<(), Abort> {
+        let change = format!("{what} expires earlier: its extension is not kept");
+        let narrowing = match holder {
+            Holder::Person(id) => Narrowing::of_user(id, change),
+            Holder::Group(id) => Narrowing::new(format!("group {}: {change}", states.group_name(realm, id)?)),
+        };
+        self.listed.extend(states.restriction(Some(realm), "lost extensions", narrowing)?);
+        Ok(())
+    }
 }
 
 pub(crate) const ACCOUNTS: HoldRule = HoldRule {
-    text: "end dates of accounts do not apply until you decide (woadctl user held-end-dates)",
+    text: "end dates of accounts do not apply until you decide; a user with a role keeps the later date that was set \
+           since (woadctl user held-end-dates)",
     plan: |states| end_dates(states, EndDates::of_accounts(states.past)),
 };
 
 pub(crate) const MEMBERSHIPS: HoldRule = HoldRule {
-    text: "end dates of memberships do not apply until you decide (woadctl user held-end-dates)",
+    text: "end dates of memberships do not apply until you decide; a user with a role keeps the later date that was \
+           set since (woadctl user held-end-dates)",
     plan: |states| end_dates(states, EndDates::of_memberships(states.past)),
 };
 
@@ -74,15 +95,25 @@ fn end_dates(states: &Comparison<'_>, mut dates: EndDates<'_>) -> Result<Holds, 
         let mut step = Vec::new();
         for date in found {
             if !has_role(states.past, date.user())? {
-                holds.revived.extend(expired_since(states, &date)?);
+                holds.listed.extend(expired_since(states, &date)?);
                 step.push(date);
             } else if !states.has_excluded_author {
                 step.extend(date.extended_to(states.last)?);
+            } else if let Some(date) = date.extended_to(states.last)? {
+                let (realm, user) = date.user();
+                let what = match &date.record {
+                    ExpiringRecord::Account { .. } => "the account".to_owned(),
+                    ExpiringRecord::Membership(stored) => {
+                        format!("the membership in {}", states.group_name(realm, stored.key.2)?)
+                    }
+                };
+                holds.list_lost_extension(states, realm, Holder::Person(user), &what)?;
             }
         }
         holds.count += step.len();
         holds.steps.push(Box::new(move |tx| hold_end_dates(tx, &step).map(drop)));
     }
+    holds.listed.sort_by_key(|restriction| restriction.table);
     Ok(holds)
 }
 
@@ -122,7 +153,7 @@ fn reviews(states: &Comparison<'_>) -> Result<Holds, Abort> {
     let pending = all.filter(|review| review.row.closed_ms == 0 && review.row.withdraws_unanswered);
     let held: Vec<_> =
         pending.map(|review| (review.key, Review { restored: true, approved: false, ..review.row })).collect();
-    Ok(Holds { count: held.len(), steps: put_steps::<Reviews>(&held), revived: Vec::new() })
+    Ok(Holds { count: held.len(), steps: put_steps::<Reviews>(&held), listed: Vec::new() })
 }
 
 fn registrations(states: &Comparison<'_>) -> Result<Holds, Abort> {
@@ -138,5 +169,5 @@ fn registrations(states: &Comparison<'_>) -> Result<Holds, Abort> {
         }
         Ok(())
     })?;
-    Ok(Holds { count: postponed.len(), steps: put_steps::<Registrations>(&postponed), revived: Vec::new() })
+    Ok(Holds { count: postponed.len(), steps: put_steps::<Registrations>(&postponed), listed: Vec::new() })
 }

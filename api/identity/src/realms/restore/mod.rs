@@ -55,6 +55,7 @@ mod scrub_stays;
 mod signing_keys;
 mod signs;
 mod summary;
+mod user_tokens;
 mod walk;
 mod withdrawal;
 

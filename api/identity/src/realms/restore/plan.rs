@@ -43,7 +43,8 @@ impl RestorePlan {
         let comparison = Comparison::new(past, last, &withdrawals)?;
         let mut reverted = restriction::left_out(&comparison, &withdrawals)?;
         reverted.extend(restriction::distrusted_credentials(&comparison, &withdrawals)?);
-        reverted.extend(withdrawals.before_deletion.restrictions(&comparison)?);
+        reverted.extend(withdrawals.histories.hidden_restrictions(&comparison, &withdrawals.excluded_authors)?);
+        reverted.extend(restriction::removed_credentials(&comparison, &withdrawals)?);
         let (mut held, mut kept_latest, mut ended, mut hold_steps) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         for table in LIFECYCLES {
             reverted.extend(table.restrictions(&comparison)?);
@@ -59,7 +60,7 @@ impl RestorePlan {
                         held.extend(
                             (holds.count != 0).then_some(HeldDeadlines { count: Some(holds.count), text: rule.text }),
                         );
-                        reverted.extend(holds.revived);
+                        reverted.extend(holds.listed);
                         hold_steps.extend(holds.steps);
                     }
                     _ => {}

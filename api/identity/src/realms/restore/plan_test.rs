@@ -93,6 +93,59 @@ fn an_account_that_expired_since_is_listed_because_its_end_date_is_held() {
 }
 
 #[test]
+fn tokens_stay_revoked_if_the_account_expired_before_it_was_extended() {
+    for (seconds, has_expired) in [(0, false), (2, true)] {
+        let last = with_anna();
+        end_at(&last, ANNA, Some(START.0 + 1000), &root());
+        let past = point(&last);
+        last.pass(seconds);
+        end_at(&last, ANNA, Some(START.0 + 9000), &root());
+        let new = restore(&past, &last, found(&past, &last));
+        let not_before = new.store.look(|view| view.marker::<user::UserNotBefore>(&(vo(), ANNA))).unwrap();
+        assert_eq!(not_before > Some(past.revision()), has_expired);
+    }
+}
+
+#[test]
+fn tokens_stay_revoked_whatever_revoked_them() {
+    let by_a_later_role = |last: &World| {
+        for granted in [true, false] {
+            last.decided(|tx| user::set_authority(tx, &vo(), ANNA, user::Authority::Reader, granted, &sync())).unwrap();
+        }
+    };
+    let without_an_event = |last: &World| last.commit(|tx| tx.touch::<user::UserNotBefore>(&(vo(), ANNA)));
+    for (revoke, author) in [(by_a_later_role as fn(&World), "operator Sync"), (without_an_event, "unknown")] {
+        let last = with_anna();
+        let past = point(&last);
+        revoke(&last);
+        let withdrawals = found(&past, &last);
+        let repeated: Vec<_> = withdrawals.iter().map(|one| (one.kind, &*one.author)).collect();
+        assert_eq!(repeated, [(Kind::UserTokens, author)]);
+    }
+}
+
+#[test]
+fn an_extension_that_is_lost_because_an_author_is_left_out_is_listed() {
+    let last = with_anna();
+    let extend_to = |end_ms: u64| {
+        let (role, holder) = (crate::role::Role::Auditor, crate::role::Holder::Person(ANNA));
+        last.decided(|tx| crate::role::grant(tx, &vo(), role, holder, Some(end_ms), &sync())).unwrap();
+        end_at(&last, ANNA, Some(end_ms), &root());
+    };
+    extend_to(START.0 + 1000);
+    let past = point(&last);
+    extend_to(START.0 + 9000);
+    let mut withdrawals = found(&past, &last);
+    withdrawals.without_author("sync").unwrap();
+    let mut listed: Vec<_> = plan(&past, &last, withdrawals).reverted.into_iter().map(|one| one.change).collect();
+    listed.sort();
+    assert_eq!(
+        listed,
+        ["role auditor", "the account"].map(|what| format!("{what} expires earlier: its extension is not kept"))
+    );
+}
+
+#[test]
 fn a_revocation_whose_author_is_left_out_is_listed_once() {
     let last = with_anna();
     let past = point(&last);

@@ -152,9 +152,18 @@ impl Grant {
 }
 
 /// Plans to hold the end date of `grant` if `newest_ms`, its end date in the last state, is later.
-fn hold_if_extended(holds: &mut Holds, key: HeldRoleKey, grant: Grant, newest_ms: Option<u64>) {
+fn hold_if_extended(
+    states: &Comparison<'_>,
+    holds: &mut Holds,
+    key: HeldRoleKey,
+    grant: Grant,
+    newest_ms: Option<u64>,
+) -> Result<(), Abort> {
     let end_ms = grant.ends_ms();
-    let Some(extended_ms) = newest_ms.filter(|newest| *newest == 0 || *newest > end_ms) else { return };
+    let Some(extended_ms) = newest_ms.filter(|newest| *newest == 0 || *newest > end_ms) else { return Ok(()) };
+    if states.has_excluded_author {
+        return holds.list_lost_extension(states, &key.0, key.1, &format!("role {}", key.2));
+    }
     holds.count += 1;
     holds.steps.push(Box::new(move |tx| {
         if let Holder::Person(id) = key.1
@@ -167,13 +176,11 @@ fn hold_if_extended(holds: &mut Holds, key: HeldRoleKey, grant: Grant, newest_ms
         // Cannot fail with `Taken`: the table has no unique index.
         tx.put::<HeldRoleEnds>(key.clone(), HeldRoleEnd { end_ms, held_ms, extended_ms }).map(drop)
     }));
+    Ok(())
 }
 
 /// Finds the administrative roles that were extended after the restore point.
 pub(super) fn extended_roles(states: &Comparison<'_>) -> Result<Holds, Abort> {
-    if states.has_excluded_author {
-        return Ok(Holds::default());
-    }
     let (mut holds, mut roles) = (Holds::default(), Walk::<GivenRoles>::new());
     while let Some(page) = roles.next(states.past)? {
         for Stored { key, row, .. } in page.into_iter().filter(|given| given.row.ends_ms != 0) {
@@ -183,7 +190,7 @@ pub(super) fn extended_roles(states: &Comparison<'_>) -> Result<Holds, Abort> {
             };
             let (realm, holder, role) = key;
             let key = (realm, holder, AnyRole::Administrative(role));
-            hold_if_extended(&mut holds, key, Grant::Administrative(role, row), newest_ms);
+            hold_if_extended(states, &mut holds, key, Grant::Administrative(role, row), newest_ms)?;
         }
     }
     Ok(holds)
@@ -191,9 +198,6 @@ pub(super) fn extended_roles(states: &Comparison<'_>) -> Result<Holds, Abort> {
 
 /// Finds the application roles that were extended after the restore point.
 pub(super) fn extended_app_roles(states: &Comparison<'_>) -> Result<Holds, Abort> {
-    if states.has_excluded_author {
-        return Ok(Holds::default());
-    }
     let (mut holds, mut roles) = (Holds::default(), Walk::<Assignments>::new());
     while let Some(page) = roles.next(states.past)? {
         for Stored { key, row, .. } in page.into_iter().filter(|given| given.row.ends_ms != 0) {
@@ -203,7 +207,13 @@ pub(super) fn extended_app_roles(states: &Comparison<'_>) -> Result<Holds, Abort
             let newest = newest.filter(|newest| newest.row.born == row.born && newest.row.starts_ms <= starts_ms);
             let (realm, holder, role) = key;
             let key = (realm, holder, AnyRole::Application(role.clone()));
-            hold_if_extended(&mut holds, key, Grant::Application(role, row), newest.map(|newest| newest.row.ends_ms));
+            hold_if_extended(
+                states,
+                &mut holds,
+                key,
+                Grant::Application(role, row),
+                newest.map(|newest| newest.row.ends_ms),
+            )?;
         }
     }
     Ok(holds)

@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use super::distrust::{DistrustedCredentials, PasswordReset};
 use super::kind::Kind;
-use super::restriction::ChangesBeforeDeletion;
+use super::restriction::ChangeHistories;
 use crate::app_role::RoleName;
 use crate::ids::{ClientId, GroupId, InvitationId, Kid, UserId};
 use crate::role::{Holder, Role};
@@ -169,7 +169,7 @@ impl Withdrawal {
 
     /// The revocation of tokens that came with this withdrawal, if any. Resuming an account or granting a role again does not
     /// revive the tokens, so it must be repeated even then.
-    fn token_revocation(&self) -> Option<Self> {
+    pub(super) fn token_revocation(&self) -> Option<Self> {
         let has_ended = self.end_ms <= self.when.0;
         let (kind, object) = match (self.kind, &self.object) {
             _ if self.gives_back => return None,
@@ -194,12 +194,11 @@ pub struct Withdrawals {
     standing: usize,
     /// Those that stood until their author was left out, and that no other author has made as well.
     left_out: Vec<Withdrawal>,
-    /// Whether an author was left out.
-    has_excluded_author: bool,
+    /// The authors that were left out.
+    pub(super) excluded_authors: BTreeSet<Arc<str>>,
     pub(super) distrusted: DistrustedCredentials,
     pub(super) password_resets: Vec<PasswordReset>,
-    /// Restrictions of users and clients that were deleted afterwards.
-    pub(super) before_deletion: ChangesBeforeDeletion,
+    pub(super) histories: ChangeHistories,
 }
 
 impl Deref for Withdrawals {
@@ -275,11 +274,6 @@ impl Withdrawals {
         Self { all, standing, ..Self::default() }
     }
 
-    /// Whether the operator has left out any author's changes.
-    pub(super) const fn has_excluded_author(&self) -> bool {
-        self.has_excluded_author
-    }
-
     /// The revocations that are not repeated because of [`Self::without_author`].
     #[must_use]
     pub fn left_out(&self) -> &[Withdrawal] {
@@ -293,9 +287,8 @@ impl Withdrawals {
     /// # Errors
     /// See [`AuthorError`]; nothing is left out then.
     pub fn without_author(&mut self, name: &str) -> Result<usize, AuthorError> {
-        let authors: BTreeSet<&Arc<str>> =
-            self.all.iter().map(|one| &one.author).chain(self.password_resets.iter().map(|one| &one.author)).collect();
-        let author = find(&authors, name)?;
+        let authors = self.all.iter().map(|one| &one.author).chain(self.password_resets.iter().map(|one| &one.author));
+        let author = find(&authors.chain(self.histories.authors()).collect(), name)?;
         let before = self.standing;
         let mut left_out = std::mem::take(&mut self.left_out);
         left_out.extend(self.iter().filter(|one| one.author == author).cloned());
@@ -306,7 +299,8 @@ impl Withdrawals {
         (self.all, self.standing) = (remaining.all, remaining.standing);
         let repeated: BTreeSet<_> = self.iter().map(Withdrawal::about).collect();
         left_out.retain(|one| !repeated.contains(&one.about()));
-        (self.left_out, self.has_excluded_author) = (left_out, true);
+        self.left_out = left_out;
+        self.excluded_authors.insert(author);
         Ok(before.saturating_sub(self.standing))
     }
 }

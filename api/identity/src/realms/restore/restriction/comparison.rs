@@ -42,7 +42,7 @@ impl<'a> Comparison<'a> {
             }
         }
         let denials = realm::list(past)?.into_iter().map(|realm| Ok((realm.key.clone(), Denials::of(past, &realm)?)));
-        let has_excluded_author = withdrawals.has_excluded_author();
+        let has_excluded_author = !withdrawals.excluded_authors.is_empty();
         Ok(Self {
             past,
             last,

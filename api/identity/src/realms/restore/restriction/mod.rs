@@ -3,11 +3,11 @@
 //! They are found by comparing the two states, so they do not depend on audit events. Where the effect of a change is not
 //! known, it is listed.
 
-mod before_deletion;
 pub(crate) mod clients;
 mod comparison;
 mod denials;
 pub(crate) mod groups;
+mod hidden_changes;
 pub(crate) mod policies;
 pub(crate) mod realms;
 mod record;
@@ -17,8 +17,8 @@ use std::collections::BTreeSet;
 
 use raft_store_core::Abort;
 
-pub(super) use before_deletion::ChangesBeforeDeletion;
 pub(crate) use comparison::Comparison;
+pub(super) use hidden_changes::{AuditedChange, ChangeHistories};
 pub(super) use record::store_steps;
 pub use record::{
     NamedRestriction, RevertedKey, RevertedRestriction, RevertedRestrictions, acknowledge_reverted, count_reverted,
@@ -32,6 +32,8 @@ use crate::role::Holder;
 
 /// The heading of revocations that `--leave-out` has excluded, in place of a table's name.
 const LEFT_OUT: &str = "left out";
+/// The same for changes before a deletion.
+const DELETED: &str = "deleted users and clients";
 
 /// A change that narrowed access and is reverted.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -105,6 +107,26 @@ pub(super) fn left_out(states: &Comparison<'_>, withdrawals: &Withdrawals) -> Re
         };
         let narrowing = Narrowing { change: format!("not repeated: {}", narrowing.change), ..narrowing };
         found.extend(states.restriction(realm.as_ref(), LEFT_OUT, narrowing)?);
+    }
+    Ok(found)
+}
+
+/// The credentials that a deleted user returns without: the last state no longer says which of them were still valid.
+pub(super) fn removed_credentials(
+    states: &Comparison<'_>,
+    withdrawals: &Withdrawals,
+) -> Result<Vec<Restriction>, Abort> {
+    let changed = withdrawals.iter().filter(|one| matches!(one.kind, Kind::Password | Kind::Identity));
+    let mut found = Vec::new();
+    for (realm, object, kind) in changed.map(|one| (&*one.realm, &one.object, one.kind)).collect::<BTreeSet<_>>() {
+        if let (Ok(realm), Object::User(id)) = (RealmId::parse(realm), object)
+            && !states.has_user(&realm, *id)?
+        {
+            let what = if kind == Kind::Password { "a password" } else { "certificates, SSH keys and linked accounts" };
+            let narrowing =
+                Narrowing::of_user(*id, format!("returns without {what}, after a change before the deletion"));
+            found.extend(states.restriction(Some(&realm), DELETED, narrowing)?);
+        }
     }
     Ok(found)
 }
