@@ -123,14 +123,16 @@ async fn play_round(act: &mut Act) -> Result<bool> {
     for follower in &followers {
         proxy(act, *follower)?.drain_responses(address(leader).into(), DRAIN_GAP);
     }
-    let (mut reads, mut has_drained) = (JoinSet::new(), false);
+    let (mut reads, mut has_drained, mut has_appended) = (JoinSet::new(), false, false);
     while !has_drained && reads.len() < MOST_READS {
         let (https, client, token) = (at_leader.clone(), client.clone(), token.clone());
         reads.spawn(async move { timed(https.introspect(&client, &token)).await });
         act.hold(READ_INTERVAL).await;
+        let last_log = old_leader.figure("last_log").await?;
         has_drained = old_leader.figure("applied").await? >= last_entry;
+        // The last response renews the leader's lease, so waiting jobs may append after it. Only an earlier entry spoils the round.
+        has_appended |= !has_drained && last_log > last_entry;
     }
-    let has_appended = old_leader.figure("last_log").await? > last_entry;
     let mut life = Life { token, revoked: vec![(revoked, Known::Done)], seen: Vec::new() };
     for (span, response) in reads.join_all().await {
         act.book().read(&response);
