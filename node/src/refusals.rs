@@ -16,8 +16,8 @@ use crate::store::Member;
 
 /// Between two batches: what a crash can lose of this node's refusals, and at most so many entries of each realm.
 pub(crate) const EVERY: Duration = Duration::from_secs(10);
-/// How long a stop waits for the last batches.
-const AT_STOP: Duration = Duration::from_millis(200);
+/// How long a stop waits for the last batches, and for a write before them: without a quorum that would take its whole deadline.
+const AT_STOP: Duration = Duration::from_millis(300);
 
 /// Metrics of refusals.
 #[derive(Clone, Debug)]
@@ -101,18 +101,21 @@ impl Recording {
                 recorder.write(false).await;
                 recorder.callers.ask(&*recorder.member.control()).await;
             }
-            if tokio::time::timeout(AT_STOP, recorder.write(true)).await.is_err() {
-                tracing::warn!("the last refused operations could not be recorded in time");
-            }
+            recorder.write(true).await;
         });
         Self { stop, task }
     }
 
     /// Writes what is left, and that it is the last.
-    pub(crate) async fn finished(self) {
+    pub(crate) async fn finished(mut self) {
         self.stop.cancel();
-        if self.task.await.is_err() {
-            tracing::error!("the recording of refused operations ended by a panic");
+        match tokio::time::timeout(AT_STOP, &mut self.task).await {
+            Ok(Ok(())) => {}
+            Ok(Err(_)) => tracing::error!("the recording of refused operations ended by a panic"),
+            Err(_) => {
+                self.task.abort();
+                tracing::warn!("the last refused operations could not be recorded in time");
+            }
         }
     }
 }
@@ -158,6 +161,12 @@ mod tests {
     use super::*;
     use crate::store::Presence;
     use crate::store::memory::MemoryOpener;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_write_that_hangs_does_not_delay_the_stop() {
+        let recording = Recording { stop: CancellationToken::new(), task: tokio::spawn(std::future::pending()) };
+        assert!(tokio::time::timeout(2 * AT_STOP, recording.finished()).await.is_ok());
+    }
 
     #[tokio::test]
     async fn a_flood_of_refusals_is_one_event_an_interval_and_the_stop_says_it_is_the_last() {
