@@ -4,12 +4,13 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
 
-use crate::act::Act;
+use crate::act::{Act, heals};
 use crate::cli::Profile;
 use crate::field::tracer::Tracer;
 use crate::scenario::Row;
 use crate::verdict::{Must as _, Violation};
 use crate::world::Stage;
+use woad_tests::eventually;
 use woad_tests::tools::run;
 
 const FLUSHES: &str = "fdatasync,fsync";
@@ -124,13 +125,20 @@ async fn full(act: &mut Act, whose: Whose) -> Result<()> {
     for place in &places {
         act.world.disk(*place)?.free()?;
     }
-    for place in places {
-        if !act.node_mut(place)?.runs()? {
-            act.node_mut(place)?.exited().await?;
-            act.restart(place).await?;
+    // A node may still be exiting, and none becomes ready before a majority runs.
+    let are_ready = async || {
+        let mut are_ready = true;
+        for place in &places {
+            let node = act.node_mut(*place).ok()?;
+            if !node.runs().ok()? {
+                node.exited().await.ok()?;
+                node.start(None).ok()?;
+            }
+            are_ready &= node.admin.get("/readyz").await.is_ok_and(|answer| answer.status == 200);
         }
-    }
-    Ok(())
+        are_ready.then_some(())
+    };
+    eventually("the nodes are ready", heals(), are_ready).await.map(drop).must("I14", "with room on the disks")
 }
 
 /// After a failed flush nobody knows what is on the disk: the node must end, and not acknowledge anything more.
