@@ -87,13 +87,13 @@ async fn play(folder: &Path, cli: &Cli, rows: &[&'static Row]) -> Result<u8> {
     };
     let environment = cli.environment.iter().map(pair).collect::<Result<Vec<_>>>()?;
     let mut house = House::new(Field::make(folder)?, environment);
-    let mut played = Vec::new();
-    for row in rows {
+    let (mut played, mut remaining, mut closed) = (Vec::new(), rows.iter(), Ok(()));
+    while let Some(row) = remaining.next() {
         let row = house.play(row).await;
         row.say();
         played.push(row);
+        closed = closed.and(house.retire_unused(remaining.as_slice()).await);
     }
-    let closed = house.close().await;
     let status = report::finish(&played, start.elapsed(), cli.part)?;
     if let Err(error) = closed {
         report::print_failure(&format!("at the end of a cluster: {error:#}"));

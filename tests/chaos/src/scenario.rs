@@ -112,9 +112,12 @@ impl House {
         (figures, verdict)
     }
 
-    /// The last look at the clusters that are left: whoever shared one failed with it.
-    pub(crate) async fn close(mut self) -> Result<()> {
-        for (_, world) in std::mem::take(&mut self.worlds) {
+    /// Checks and stops the clusters that none of the `remaining` rows uses: idle nodes take processor time from later rows.
+    pub(crate) async fn retire_unused(&mut self, remaining: &[&Row]) -> Result<()> {
+        let is_used = |(stage, _): &(Stage, World)| remaining.iter().any(|row| row.stage == *stage);
+        let (used, unused) = std::mem::take(&mut self.worlds).into_iter().partition(is_used);
+        self.worlds = used;
+        for world in unused.into_values() {
             retire::scan(world).await?;
         }
         Ok(())
