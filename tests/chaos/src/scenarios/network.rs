@@ -6,6 +6,7 @@ use anyhow::{Context as _, Result, ensure};
 
 use crate::act::Act;
 use crate::cli::Profile;
+use crate::field::bandwidth::BandwidthLimit;
 use crate::scenario::Row;
 use crate::verdict::{Must as _, Violation};
 use crate::world::Stage;
@@ -175,7 +176,7 @@ async fn narrow(act: &mut Act) -> Result<()> {
     let (follower, leader) = (act.world.follower().await?, act.world.leader().await?);
     let installs = act.metric(follower, "woad_snapshot_installs_total").await?;
     act.fall_behind(follower).await?;
-    line(&format!("tc qdisc add dev port{follower} root tbf rate {SLOW} burst 10kb latency 50ms"))?;
+    let limit = BandwidthLimit::set(follower, SLOW)?;
     act.node(follower)?.wake()?;
     let lacks = async || -> Result<u64> {
         let last = act.node(leader)?.figure("last_log").await?;
@@ -183,7 +184,7 @@ async fn narrow(act: &mut Act) -> Result<()> {
     };
     let caught_up = async || lacks().await.ok().filter(|lacks| *lacks <= LEVEL);
     let took = eventually("it has caught up", CATCHES_UP, caught_up).await.must("I14", "behind a slow line")?.1;
-    line(&format!("tc qdisc del dev port{follower} root"))?;
+    drop(limit);
     let installed = act.metric(follower, "woad_snapshot_installs_total").await? - installs;
     act.note(format!("{installed} snapshots in {took:.1?}"));
     act.activated(usize::from(installed > 0.0));
