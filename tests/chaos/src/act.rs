@@ -67,6 +67,8 @@ pub(crate) struct Act {
     pub(crate) found: Vec<Violation>,
     /// Nodes that are meant to be out of the cluster at the end.
     pub(crate) gone: BTreeSet<usize>,
+    /// When the fault ended, if the row goes on after that. The time to heal counts from here.
+    pub(crate) fault_ended: Option<Instant>,
     traffic: Traffic,
     began: Instant,
 }
@@ -76,7 +78,7 @@ impl Act {
     pub(crate) async fn begin(field: Arc<Field>, mut world: World) -> Result<Self> {
         let traffic = Traffic::start(world.parties()?);
         let (figures, found, gone) = (Figures::default(), Vec::new(), BTreeSet::new());
-        let mut act = Self { field, world, figures, found, gone, traffic, began: Instant::now() };
+        let mut act = Self { field, world, figures, found, gone, fault_ended: None, traffic, began: Instant::now() };
         act.flows().await.context("before the fault")?;
         act.began = Instant::now();
         Ok(act)
@@ -143,8 +145,8 @@ impl Act {
     /// Faults are over: everything must be whole again, and everything that was promised be there.
     pub(crate) async fn settle(&mut self) -> Result<()> {
         self.field.heal()?;
-        let over = Instant::now();
-        let whole = self.whole().await;
+        let over = self.fault_ended.unwrap_or_else(Instant::now);
+        let whole = self.whole(over + heals()).await;
         self.figures.healed = over.elapsed();
         self.traffic.stop().await;
         whole.must("I14", "after the fault")?;
@@ -158,8 +160,7 @@ impl Act {
     }
 
     /// I14: every node is ready, takes a write and reads the others'.
-    async fn whole(&mut self) -> Result<()> {
-        let until = Instant::now() + heals();
+    async fn whole(&mut self, until: Instant) -> Result<()> {
         let places: Vec<usize> = self.world.running().into_iter().filter(|place| !self.gone.contains(place)).collect();
         for place in &places {
             let node = self.world.node(*place)?;

@@ -125,6 +125,7 @@ async fn full(act: &mut Act, whose: Whose) -> Result<()> {
     for place in &places {
         act.world.disk(*place)?.free()?;
     }
+    act.fault_ended = Some(Instant::now());
     // A node may still be exiting, and none becomes ready before a majority runs.
     let are_ready = async || {
         let mut are_ready = true;
