@@ -320,7 +320,7 @@ impl Duties {
             let grown = bytes.saturating_sub(snapshot_bytes);
             // On a nearly full disk the log is kept short. A follower that lacks purged entries is sent the snapshot.
             let short = self.cluster.space.seen().space != DiskSpace::Ample;
-            let became_short = short && !std::mem::replace(&mut was_short, short);
+            let became_short = !std::mem::replace(&mut was_short, short) && short;
             let enough =
                 if short { SHORT_LOG.min(self.compaction.snapshot_bytes) } else { self.compaction.snapshot_bytes };
             let due = grown >= enough
