@@ -23,8 +23,8 @@ use crate::convert::{log_id_from, log_id_to, malformed, record_from, record_to, 
 use crate::proto;
 use crate::types::{Entry, LogId, TypeConfig, Vote};
 
-/// Bytes of entries in one append, one entry at least (store.md 17).
-const MAX_APPEND_BYTES: usize = 2 * 1024 * 1024;
+/// Bytes of entries in one append, one entry at least. Appends are pipelined, and small ones lose little when a slow link breaks.
+const MAX_APPEND_BYTES: usize = 256 * 1024;
 
 struct Ends {
     purged: Option<LogId>,

@@ -26,8 +26,8 @@ pub(crate) enum Purpose {
 /// How long a connection may take to come up: less than an election.
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(400);
 /// A silent peer is noticed by pings, or its streams would hang.
-const KEEP_ALIVE: Duration = Duration::from_millis(500);
-const KEEP_ALIVE_TIMEOUT: Duration = Duration::from_secs(1);
+pub(super) const PING_INTERVAL: Duration = Duration::from_millis(500);
+const PING_TIMEOUT: Duration = Duration::from_secs(1);
 /// The same while a snapshot is sent: on a slow link a ping waits behind what the network has taken already.
 const SNAPSHOT_TIMEOUT: Duration = Duration::from_secs(20);
 
@@ -86,10 +86,10 @@ impl Channels {
     fn connect(&self, node: u64, purpose: Purpose) -> Channel {
         let _here = self.runtime.enter();
         let (net, places, tries) = (Arc::clone(&self.net), Arc::clone(&self.places), AtomicUsize::new(0));
-        let patience = if purpose == Purpose::Snapshot { SNAPSHOT_TIMEOUT } else { KEEP_ALIVE_TIMEOUT };
+        let patience = if purpose == Purpose::Snapshot { SNAPSHOT_TIMEOUT } else { PING_TIMEOUT };
         // The name is not used: who answers is proved by its certificate.
         let endpoint = Endpoint::from_static("http://peer.woad.invalid")
-            .http2_keep_alive_interval(KEEP_ALIVE)
+            .http2_keep_alive_interval(PING_INTERVAL)
             .keep_alive_timeout(patience)
             .keep_alive_while_idle(true)
             .initial_stream_window_size(4 * 1024 * 1024)

@@ -23,7 +23,7 @@ use super::commits::overtaken;
 use super::gate::Gate;
 use super::heartbeat_acks::HeartbeatAcks;
 use super::line::Line;
-use super::{heartbeat, snapshots};
+use super::{heartbeat, keep_alive, snapshots};
 use crate::cluster::{CatchingUp, Reach};
 use crate::convert::{log_id_from, log_id_to, malformed, optional_log_id_from, record_to, vote_from, vote_to};
 use crate::env::SharedEnv;
@@ -330,8 +330,8 @@ impl RaftNetworkV2<TypeConfig> for Network {
             let peer = &self.peer;
             let requests = overtaken(input, peer.target).map(|request| append_to(&request));
             let mut client = peer.client.clone();
-            let answers = peer.open(async move { client.append(requests).await }).await?;
-            let results = answers.map(move |answer| match answer {
+            let answers = peer.open(async move { client.append(keep_alive::request(requests)).await }).await?;
+            let results = keep_alive::remove(answers).map(move |answer| match answer {
                 Ok(answer) => append_result(answer).map_err(|error| network(&error)),
                 Err(status) => Err(peer.failed(RPCTypes::AppendEntries, &status)),
             });

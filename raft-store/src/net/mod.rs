@@ -9,6 +9,7 @@ mod commits;
 mod gate;
 pub(crate) mod heartbeat;
 mod heartbeat_acks;
+mod keep_alive;
 mod line;
 mod listener;
 mod news;
@@ -32,5 +33,5 @@ pub(crate) use refused::RefusedPeers;
 pub(crate) use server::PeerService;
 pub(crate) use tls::TlsNet;
 
-/// Bytes of one message at most (store.md 17): an append of 2 MiB, a proposal of 1 MiB, a snapshot run.
+/// Bytes of one message at most (store.md 17): an append of release 0.3 (2 MiB), a proposal of 1 MiB, a snapshot run.
 pub(crate) const MESSAGE_LIMIT: usize = 8 * 1024 * 1024;

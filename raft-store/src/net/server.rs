@@ -19,7 +19,7 @@ use super::announce::Announced;
 use super::gate::Gate;
 use super::listener::PeerInfo;
 use super::news::news;
-use super::{RefusedPeers, heartbeat, snapshots};
+use super::{RefusedPeers, heartbeat, keep_alive, snapshots};
 use crate::cluster::Cluster;
 use crate::convert::{log_id_to, optional_log_id_from, record_from, vote_from, vote_to};
 use crate::origin::{ProposalRefused, Proposed, Proposer};
@@ -136,6 +136,7 @@ impl proto::peer_server::Peer for PeerService {
         let node = self.member(&request)?;
         let announced = self.announced()?;
         let gate = Arc::clone(&self.gate);
+        let wants_keep_alives = keep_alive::is_requested(&request);
         let refusal: Arc<parking_lot::Mutex<Option<Status>>> = Arc::default();
         let refused = Arc::clone(&refusal);
         let requests = request.into_inner().map(move |message| {
@@ -159,7 +160,8 @@ impl proto::peer_server::Peer for PeerService {
         });
         // Requests that were accepted before the refusal are answered first.
         let why = futures::stream::once(async move { refusal.lock().take().map(Err) }).filter_map(ready);
-        let answers: Self::AppendStream = Box::pin(answers.chain(why));
+        let answers = answers.chain(why);
+        let answers = if wants_keep_alives { keep_alive::insert(answers).boxed() } else { answers.boxed() };
         let mut response = Response::new(answers);
         announced.write(response.metadata_mut());
         Ok(response)
@@ -283,7 +285,8 @@ impl proto::peer_server::Peer for PeerService {
         let answers = ReceiverStream::new(refused).ready_chunks(64).map(|refused| {
             Ok(proto::ProposeAnswer { refusals: refused.into_iter().map(ProposalRefused::into_message).collect() })
         });
-        Ok(Response::new(Box::pin(answers)))
+        // Followers of every release ignore a response without refusals.
+        Ok(Response::new(Box::pin(keep_alive::insert(answers))))
     }
 
     async fn read_index(

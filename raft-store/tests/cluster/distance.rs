@@ -96,6 +96,48 @@ async fn a_member_whose_snapshot_takes_longer_than_the_log_is_kept_catches_up() 
     one.stop().await;
 }
 
+/// Bytes a second at which the entry of [`write_large_entry`] takes about three seconds. A ping has one second to be answered.
+const SLOW: u32 = 100_000;
+
+/// Writes an entry of about 300 kB, and retries for a minute.
+async fn write_large_entry(member: &Member) {
+    let store = member.store();
+    let write = async || {
+        let request = Request::new("test");
+        let written = store.transact(&request, |tx| {
+            for id in 0..100 {
+                let _ = tx.put::<Things>(id, Thing { name: format!("{id:0>1000}"), ..thing(id) })?;
+            }
+            Ok(TxDecision::Commit(()))
+        });
+        written.await
+    };
+    let retry = async { while write().await.is_err() {} };
+    tokio::time::timeout(Duration::from_secs(60), retry).await.expect("the entry was never committed");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_follower_receives_an_entry_that_takes_longer_than_the_ping_timeout() {
+    let (members, relays) = three_relayed().await;
+    let leader = leader_of(&members).await;
+    let follower = (leader + 1) % members.len();
+    relays[follower].narrow(SLOW);
+    write_large_entry(&members[leader]).await;
+    let status = |member: usize| members[member].node().control().status();
+    let entry = status(leader).last_log;
+    until("the follower has applied the entry", || status(follower).applied >= entry).await;
+    stop(members).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_follower_forwards_an_entry_that_takes_longer_than_the_ping_timeout() {
+    let (members, relays) = three_relayed().await;
+    let leader = leader_of(&members).await;
+    relays[leader].narrow(SLOW);
+    write_large_entry(&members[(leader + 1) % members.len()]).await;
+    stop(members).await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_leader_that_nobody_reaches_hands_over() {
     let (members, relays) = three_relayed().await;

@@ -76,7 +76,7 @@ async fn serve(listener: TcpListener, target: SocketAddr, way: watch::Receiver<W
 }
 
 async fn carry(mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin, way: watch::Receiver<Way>) {
-    let occupied = way.clone();
+    let (occupied, at_close) = (way.clone(), way.clone());
     let (pieces, mut due) = mpsc::unbounded_channel::<(Instant, Vec<u8>)>();
     let read = async move {
         let mut buffer = vec![0; 64 * 1024];
@@ -97,7 +97,12 @@ async fn carry(mut from: impl AsyncRead + Unpin, mut to: impl AsyncWrite + Unpin
             tokio::time::sleep(byte * u32::try_from(piece.len()).unwrap_or(u32::MAX)).await;
         }
     };
-    tokio::join!(read, write);
+    tokio::pin!(write);
+    tokio::select! {
+        () = &mut write => {}
+        // On a real slow link, the backlog would still be with the sender, and be lost when that closes the connection.
+        () = read => if at_close.borrow().byte.is_zero() { write.await },
+    }
 }
 
 /// Three voters, each called through a relay.
