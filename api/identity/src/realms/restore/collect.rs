@@ -11,7 +11,7 @@ use super::distrust::PasswordReset;
 use super::kind::{self, Kind};
 use super::repeat::{is_role_deleted, left, lost_includes};
 use super::restriction::{AuditedChange, ChangeHistories};
-use super::user_tokens;
+use super::user_tokens::{self, SideEffects};
 use super::withdrawal::{Object, Withdrawal, Withdrawals};
 use crate::app_role::Assignments;
 use crate::client::registration::ClientOwners;
@@ -45,6 +45,7 @@ pub struct Collector<'a> {
     past: &'a View<'a>,
     last: &'a View<'a>,
     found: Vec<Withdrawal>,
+    side_effects: SideEffects<'a>,
     histories: ChangeHistories,
     password_resets: Vec<PasswordReset>,
     /// The realms that events named, and whether they exist at the point.
@@ -88,6 +89,7 @@ impl<'a> Collector<'a> {
             past,
             last,
             found: Vec::new(),
+            side_effects: SideEffects::new(past, last),
             histories: ChangeHistories::default(),
             password_resets: Vec::new(),
             realms,
@@ -155,8 +157,7 @@ impl<'a> Collector<'a> {
                 one.end_ms = if gives_back && end == 0 { u64::MAX } else { end };
             }
             let matters = self.matters(&mut one, exists.as_ref(), &body)?;
-            let side_effect =
-                |realm| user_tokens::side_effect((self.past, self.last), realm, &one, event.revision, matters);
+            let side_effect = |realm| self.side_effects.revocation(realm, &one, event.revision, matters);
             let side_effect = exists.as_ref().map(side_effect).transpose()?.flatten();
             for mut one in matters.then_some(one).into_iter().chain(side_effect) {
                 one.author = match body.changes.get("author").and_then(Value::as_str) {

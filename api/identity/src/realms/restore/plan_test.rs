@@ -107,6 +107,25 @@ fn tokens_stay_revoked_if_the_account_expired_before_it_was_extended() {
 }
 
 #[test]
+fn tokens_of_an_expired_account_stay_revoked_if_a_later_suspension_is_left_out() {
+    // The second extension comes after the first end date in both cases.
+    for (seconds, has_expired) in [(2, false), (6, true)] {
+        let last = with_anna();
+        end_at(&last, ANNA, Some(START.0 + 1000), &root());
+        let past = point(&last);
+        end_at(&last, ANNA, Some(START.0 + 5000), &root());
+        last.pass(seconds);
+        end_at(&last, ANNA, None, &root());
+        last.decided(|tx| user::set_status(tx, &vo(), ANNA, false, &sync())).unwrap();
+        let mut withdrawals = found(&past, &last);
+        withdrawals.without_author("sync").unwrap();
+        let new = restore(&past, &last, withdrawals);
+        let not_before = new.store.look(|view| view.marker::<user::UserNotBefore>(&(vo(), ANNA))).unwrap();
+        assert_eq!(not_before > Some(past.revision()), has_expired);
+    }
+}
+
+#[test]
 fn tokens_stay_revoked_whatever_revoked_them() {
     let by_a_later_role = |last: &World| {
         for granted in [true, false] {
