@@ -219,7 +219,7 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Failur
             let _ = std::fs::remove_file(path);
         }
     })?;
-    tell::restored(&restored, file.as_mut(), args.copy.scrub, &mut out).map_err(stdout())?;
+    tell::restored(&restored, file.as_mut(), &args.copy, &mut out).map_err(stdout())?;
     tell::give_to_owner(&config.node.data_dir, config.cluster.key_file.as_deref())
         .map_err(Failure::io("file owner"))?;
     let write_seconds = writing.elapsed().as_secs_f64();

@@ -7,6 +7,7 @@ use std::path::Path;
 
 use raft_store::recovery::restore::Restored;
 
+use super::copy::CopyArgs;
 use crate::config::{Config, Severity};
 
 /// Names the configuration and certificates that no backup holds and this machine lacks.
@@ -24,7 +25,7 @@ pub(super) fn missing_files(config: &Config, out: &mut impl Write) -> io::Result
 pub(super) fn restored(
     restored: &Restored,
     file: Option<&mut File>,
-    is_scrubbed: bool,
+    copy: &CopyArgs,
     out: &mut impl Write,
 ) -> io::Result<()> {
     let bundle = &restored.bundle;
@@ -35,7 +36,7 @@ pub(super) fn restored(
     let text = bundle.to_text().map_err(io::Error::other)?;
     match file.map(|file| writeln!(file, "{}", text.as_str()).and_then(|()| file.sync_all())) {
         Some(Ok(())) => {
-            let opens = if is_scrubbed {
+            let opens = if copy.scrub {
                 "opens none of the old cluster's backups"
             } else {
                 "opens the old cluster's backups as well"
@@ -48,7 +49,7 @@ pub(super) fn restored(
         }
         None => writeln!(out, "Its recovery bundle, shown this once:\n{}", text.as_str())?,
     }
-    if is_scrubbed {
+    if copy.scrub || copy.no_schedule {
         return writeln!(out, "Start the node. It has no schedule of backups.");
     }
     writeln!(
