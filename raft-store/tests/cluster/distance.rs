@@ -113,7 +113,7 @@ async fn write_large_entry(member: &Member) {
         written.await
     };
     let retry = async { while write().await.is_err() {} };
-    tokio::time::timeout(Duration::from_secs(60), retry).await.expect("the entry was never committed");
+    assert!(tokio::time::timeout(Duration::from_secs(60), retry).await.is_ok(), "the entry was never committed");
 }
 
 #[tokio::test(flavor = "multi_thread")]
