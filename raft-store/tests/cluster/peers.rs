@@ -16,6 +16,7 @@ use rustls_pki_types::{CertificateDer, ServerName};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
+use tokio_stream::StreamExt as _;
 use tonic::Code;
 use tonic::transport::{Channel, Endpoint, Uri};
 
@@ -93,14 +94,14 @@ fn entry(member: &Member, attempt: u8, id: u64) -> wire::Entry {
 /// Proposes one after the other, and returns the refusals. Waits so long for the first, and a moment for each further one.
 async fn refusals(client: &mut PeerClient<Channel>, proposals: Vec<Proposal>, mut wait: Duration) -> Vec<RefusalKind> {
     let batch = ProposeBatch { proposals };
-    let stream = tokio_stream::StreamExt::chain(tokio_stream::iter([batch]), tokio_stream::pending());
-    let mut answers = client.propose(stream).await.unwrap().into_inner();
+    let stream = tokio_stream::iter([batch]).chain(tokio_stream::pending());
+    let answers = client.propose(stream).await.unwrap().into_inner();
+    // A response without refusals is a keep-alive.
+    let mut answers = answers.map(|answer| answer.unwrap().refusals).filter(|refusals| !refusals.is_empty());
     let mut refused = Vec::new();
-    while let Ok(Ok(Some(answer))) = tokio::time::timeout(wait, answers.message()).await {
-        refused.extend(answer.refusals.iter().map(Refusal::kind));
-        if !refused.is_empty() {
-            wait = MOMENT;
-        }
+    while let Ok(Some(refusals)) = tokio::time::timeout(wait, answers.next()).await {
+        refused.extend(refusals.iter().map(Refusal::kind));
+        wait = MOMENT;
     }
     refused
 }
