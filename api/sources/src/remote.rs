@@ -23,6 +23,23 @@ const LONGEST_ANSWER: usize = 1024 * 1024;
 #[derive(Default)]
 struct Remotes(Mutex<BTreeMap<(RealmId, ManagerId), Arc<Remote>>>);
 
+impl Remotes {
+    /// Caches `created` and returns it, or returns the one that a concurrent request has cached for the same settings. A request
+    /// that has read older settings leaves the cache as it is.
+    fn share(&self, key: (RealmId, ManagerId), created: Arc<Remote>) -> Arc<Remote> {
+        let revision = created.source().revision;
+        let mut cache = self.0.lock();
+        match cache.get(&key) {
+            Some(cached) if cached.source().revision == revision => Arc::clone(cached),
+            Some(cached) if cached.source().revision > revision => created,
+            _ => {
+                cache.insert(key, Arc::clone(&created));
+                created
+            }
+        }
+    }
+}
+
 /// See the module's documentation. All of it is forgotten when the manager's settings change.
 pub struct Remote {
     pub(crate) mapping: Mapping,
@@ -81,10 +98,7 @@ impl Remote {
             return Ok(None);
         };
         let remote = Self::new(services, &source).map_err(|_| Abort::corrupt("settings of an identity manager"))?;
-        if source.revision.is_committed() {
-            all.0.lock().insert(key, Arc::clone(&remote));
-        }
-        Ok(Some(remote))
+        Ok(Some(if source.revision.is_committed() { all.share(key, remote) } else { remote }))
     }
 
     /// The enabled ones of a realm that `wanted` accepts, by id.
