@@ -29,7 +29,7 @@ pub(crate) fn person(name: &str, display: &str) -> Value {
 }
 
 /// The id in an answer.
-fn id(answer: &Result<Answer>) -> Option<String> {
+pub(super) fn id(answer: &Result<Answer>) -> Option<String> {
     let body = answer.as_ref().ok()?.json().ok()?;
     Some(body.get("id")?.as_str()?.to_owned())
 }

@@ -8,7 +8,7 @@ use anyhow::{Context as _, Result};
 use http::Method;
 use serde_json::{Value, json};
 
-use super::people::person;
+use super::people::{id, person};
 use super::{Actor, Place, timed};
 use crate::oracle::linearizable::{Access, MOST};
 use crate::oracle::{Known, Span};
@@ -55,9 +55,11 @@ impl Actor {
         let name = format!("r{}-{}-{}", self.parties.run, place.number, self.fresh.fetch_add(1, Ordering::Relaxed));
         let (span, answer) = timed(place.scim.send(Method::POST, "/Users", Some(&person(&name, "v0")))).await;
         let known = self.book.wrote(place.number, span, &answer);
-        let id = answer.ok()?.json().ok()?.get("id")?.as_str()?.to_owned();
+        let id = id(&answer);
         let mut book = self.book.open();
-        book.names.entry(name).or_default().push((span, known, Some(id.clone())));
+        // The user may exist although the response was lost.
+        book.names.entry(name).or_default().push((span, known, id.clone()));
+        let id = id?;
         (known == Known::Done).then(|| book.registers.push((id.clone(), Vec::new())));
         Some(id)
     }
