@@ -98,7 +98,8 @@ def run(case, programs, bug):
         done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=LONGEST_SECONDS)
     except subprocess.TimeoutExpired:
         return None, "took too long"
-    return done.returncode, done.stdout + done.stderr
+    # Only the end is shown, so the verdict on standard output follows the nodes' logs.
+    return done.returncode, done.stderr + done.stdout
 
 
 def judge(case, status, said):
