@@ -19,6 +19,7 @@ mod connections;
 mod faults;
 mod fleet;
 mod focus;
+mod frozen_clock;
 mod machine;
 mod model;
 mod op;
@@ -75,6 +76,9 @@ fn main() -> ExitCode {
 }
 
 fn one(options: &One) -> ExitCode {
+    if let Err(error) = frozen_clock::freeze() {
+        eprintln!("warning: this run may not be reproducible: {error:#}");
+    }
     if options.log {
         let filter = tracing_subscriber::EnvFilter::from_default_env();
         tracing_subscriber::fmt().with_env_filter(filter).without_time().init();

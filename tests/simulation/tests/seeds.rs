@@ -24,6 +24,9 @@ fn the_same_seed_gives_the_same_trace_byte_for_byte() {
             (run(), other.join().unwrap())
         });
         assert!(once.status.success(), "{}", text(&once).lines().last().unwrap_or_default());
+        if std::env::var_os("WOAD_REQUIRE_ALL").is_some_and(|value| value == "1") {
+            assert_eq!(String::from_utf8_lossy(&once.stderr), "", "the run warned that its clock is not frozen");
+        }
         assert!(text(&once).lines().count() > 100, "there is no trace to compare");
         assert!(once.stdout == twice.stdout, "two runs of seed {seed} differ");
     }
