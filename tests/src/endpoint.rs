@@ -10,8 +10,9 @@ use crate::answer::Answer;
 use crate::node::{HOST, OTHER_HOST};
 use crate::realm::Client;
 
-/// Callers give up after about this long.
-const PATIENCE: Duration = Duration::from_secs(8);
+/// The request timeout, which only detects a hang. A sign-in may queue for 15 s, and its password hash runs at a low priority,
+/// which takes seconds on a busy machine. A test that requires a prompt response measures the time itself.
+const PATIENCE: Duration = Duration::from_secs(30);
 /// How long to wait for a connection: on loopback it is there at once or never.
 const CONNECT: Duration = Duration::from_secs(2);
 
