@@ -49,14 +49,15 @@ pub(super) fn restored(
         }
         None => writeln!(out, "Its recovery bundle, shown this once:\n{}", text.as_str())?,
     }
-    if copy.scrub || copy.no_schedule {
+    if copy.scrub {
         return writeln!(out, "Start the node. It has no schedule of backups.");
     }
-    writeln!(
-        out,
-        "Start the node, then let others join by token (woadctl token create join). Its backups go where those of the old \
-         cluster went, beside them."
-    )
+    let backups = if copy.no_schedule {
+        "It has no schedule of backups."
+    } else {
+        "Its backups go where those of the old cluster went, beside them."
+    };
+    writeln!(out, "Start the node, then let others join by token (woadctl token create join). {backups}")
 }
 
 /// Gives the files to whom the data folder belongs: the service can't read what belongs to root.

@@ -34,6 +34,7 @@ async fn tokens_of_an_earlier_restore_of_the_same_backup_are_not_accepted() -> R
         let restored = restore(node, target, &bundle, if is_disk_lost { &["--no-schedule"] } else { &[] })?;
         ensure!(restored.status.success(), "{}", said(&restored));
         ensure!(said(&restored).contains("no schedule of backups") == is_disk_lost, "{}", said(&restored));
+        ensure!(said(&restored).contains("woadctl token create join"), "{}", said(&restored));
         node.start(None)?;
         node.ready().await?;
         ensure!(node.https.introspect(&client, &original).await?.active() == Some(true));
