@@ -33,5 +33,5 @@ pub(crate) use refused::RefusedPeers;
 pub(crate) use server::PeerService;
 pub(crate) use tls::TlsNet;
 
-/// Bytes of one message at most (store.md 17): an append of release 0.3 (2 MiB), a proposal of 1 MiB, a snapshot run.
+/// The size limit of a message in bytes. It fits an append of release 0.3 (2 MiB), a proposal (1 MiB) and a snapshot run.
 pub(crate) const MESSAGE_LIMIT: usize = 8 * 1024 * 1024;
