@@ -10,9 +10,11 @@ use crate::answer::Answer;
 use crate::node::{HOST, OTHER_HOST};
 use crate::realm::Client;
 
-/// The request timeout, which only detects a hang. A sign-in may queue for 15 s, and its password hash runs at a low priority,
-/// which takes seconds on a busy machine. A test that requires a prompt response measures the time itself.
-const PATIENCE: Duration = Duration::from_secs(30);
+/// The request timeout.
+const PATIENCE: Duration = Duration::from_secs(8);
+/// The timeout of a request with a password. It may queue for 15 s, and is hashed at a low priority, which takes seconds on a busy
+/// machine.
+const PASSWORD_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long to wait for a connection: on loopback it is there at once or never.
 const CONNECT: Duration = Duration::from_secs(2);
 
@@ -21,6 +23,7 @@ const CONNECT: Duration = Duration::from_secs(2);
 pub struct Endpoint {
     base: String,
     client: reqwest::Client,
+    password_timeout: Duration,
 }
 
 impl Endpoint {
@@ -29,7 +32,7 @@ impl Endpoint {
     /// # Errors
     /// When the certificate is unusable.
     pub fn new(address: SocketAddr, authority: &str) -> Result<Self> {
-        Self::with_patience(address, authority, PATIENCE)
+        Ok(Self { password_timeout: PASSWORD_TIMEOUT, ..Self::with_patience(address, authority, PATIENCE)? })
     }
 
     /// One whose caller gives up after that long.
@@ -47,7 +50,7 @@ impl Endpoint {
             .no_proxy()
             .redirect(reqwest::redirect::Policy::none())
             .build()?;
-        Ok(Self { base: format!("https://{HOST}:{}", address.port()), client })
+        Ok(Self { base: format!("https://{HOST}:{}", address.port()), client, password_timeout: patience })
     }
 
     /// One whose caller has this address, and this certificate with its key (PEM) if there is one.
@@ -66,7 +69,11 @@ impl Endpoint {
         if let Some(pem) = identity {
             client = client.identity(Identity::from_pem(pem.as_bytes())?);
         }
-        Ok(Self { base: format!("https://{HOST}:{}", address.port()), client: client.build()? })
+        Ok(Self {
+            base: format!("https://{HOST}:{}", address.port()),
+            client: client.build()?,
+            password_timeout: PASSWORD_TIMEOUT,
+        })
     }
 
     /// One that is asked for a realm whose issuer is another address, as a proxy in front of it would ask.
@@ -86,13 +93,13 @@ impl Endpoint {
             .http1_only()
             .default_headers([(http::header::HOST, host.parse()?)].into_iter().collect())
             .build()?;
-        Ok(Self { base: format!("https://{HOST}:{}", address.port()), client })
+        Ok(Self { base: format!("https://{HOST}:{}", address.port()), client, password_timeout: PASSWORD_TIMEOUT })
     }
 
     /// The same listener under the other host name.
     #[must_use]
     pub fn elsewhere(&self) -> Self {
-        Self { base: self.base.replace(HOST, OTHER_HOST), client: self.client.clone() }
+        Self { base: self.base.replace(HOST, OTHER_HOST), ..self.clone() }
     }
 
     /// Scheme, host and port.
@@ -106,12 +113,24 @@ impl Endpoint {
         self.client.request(method, format!("{}{path}", self.base))
     }
 
+    /// Gives a request with a password its longer timeout.
+    fn with_timeout(&self, request: reqwest::RequestBuilder) -> Result<reqwest::RequestBuilder> {
+        let (client, request) = request.build_split();
+        let mut request = request?;
+        let body = request.body().and_then(reqwest::Body::as_bytes).map(String::from_utf8_lossy);
+        if body.is_some_and(|body| body.contains("password")) {
+            request.timeout_mut().get_or_insert(self.password_timeout);
+        }
+        Ok(reqwest::RequestBuilder::from_parts(client, request))
+    }
+
     /// Sends a request and reads the whole answer.
     ///
     /// # Errors
     /// When there is no answer.
     pub async fn send(&self, request: reqwest::RequestBuilder) -> Result<Answer> {
-        let response = request.send().await?;
+        let response = self.with_timeout(request)?.send();
+        let response = response.await?;
         let (status, headers) = (response.status().as_u16(), response.headers().clone());
         let body = String::from_utf8_lossy(&response.bytes().await?).into_owned();
         Ok(Answer { status, headers, body })
