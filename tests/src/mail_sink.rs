@@ -74,6 +74,9 @@ pub struct MailSink {
 }
 
 impl MailSink {
+    /// The sink never responds to a recipient in this domain.
+    pub const HANGING_DOMAIN: &str = "hangs.woad.test";
+
     /// Listens at this address, and takes so long to say that it has a mail.
     ///
     /// # Errors
@@ -133,6 +136,9 @@ async fn serve(
         if !in_mail {
             if let Some(to) = text.strip_prefix("RCPT TO:") {
                 mail.to = to.trim_matches(['<', '>']).to_owned();
+                if mail.to.ends_with(MailSink::HANGING_DOMAIN) {
+                    std::future::pending::<()>().await;
+                }
             }
             in_mail = text == "DATA";
             stream.write_all(if in_mail { b"354 go on\r\n" } else { b"250 fine\r\n" }).await?;

@@ -58,9 +58,6 @@ pub enum FetchError {
     /// The caller cancelled the request before any of it was sent.
     #[error("the request was cancelled before it was sent")]
     Cancelled,
-    /// Other requests kept all connection slots, so nothing was sent. It says nothing about the server.
-    #[error("no connection slot became free")]
-    NoSlot,
     /// It took longer than so many seconds.
     #[error("it took longer than {0} s")]
     TimedOut(u64),

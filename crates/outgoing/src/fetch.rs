@@ -2,7 +2,7 @@
 
 use std::future::ready;
 use std::io;
-use std::net::{IpAddr, SocketAddr};
+use std::net::{IpAddr, SocketAddr, ToSocketAddrs as _};
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -11,8 +11,9 @@ use http::header::ACCEPT;
 use http::{HeaderMap, HeaderValue, Method, StatusCode};
 use rustls::ClientConfig;
 use rustls_pki_types::ServerName;
-use tokio::net::{TcpStream, lookup_host};
-use tokio::sync::{OnceCell, Semaphore, mpsc};
+use tokio::net::TcpStream;
+use tokio::sync::{OnceCell, mpsc};
+use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 use tokio_rustls::TlsConnector;
 use url::{Host, Url};
@@ -21,11 +22,9 @@ use woad_admission::Network;
 use crate::address::place;
 use crate::error::FetchError;
 use crate::exchange::{Answer, Asked, Reading, ask, client_config, connect};
-use crate::slots::{Purpose, Slots};
+use crate::slots::{ConcurrencyLimits, MIN_DELIVERY_CONNECTIONS, Purpose, Requester, Slots};
 use crate::trust::Trust;
 
-/// Names that are looked up at once. Servers that answer for names can be silent, too.
-const LOOK_UPS: usize = 64;
 /// The port that servers on the internet are asked at.
 const HTTPS: u16 = 443;
 
@@ -50,7 +49,6 @@ pub struct Outgoing {
     allowed: Box<[Network]>,
     authorities: Option<PathBuf>,
     tls: OnceCell<Arc<ClientConfig>>,
-    look_ups: Semaphore,
     slots: Slots,
 }
 
@@ -59,8 +57,19 @@ impl Outgoing {
     /// this machine.
     #[must_use]
     pub fn new(allowed: impl Into<Box<[Network]>>, authorities: Option<PathBuf>) -> Self {
-        let (look_ups, slots) = (Semaphore::new(LOOK_UPS), Slots::default());
-        Self { allowed: allowed.into(), authorities, tls: OnceCell::new(), look_ups, slots }
+        Self { allowed: allowed.into(), authorities, tls: OnceCell::new(), slots: Slots::new(MIN_DELIVERY_CONNECTIONS) }
+    }
+
+    /// Allows so many connections for [`Purpose::Webhooks`], and as many for [`Purpose::Receivers`].
+    #[must_use]
+    pub fn with_delivery_connections(self, connections: usize) -> Self {
+        Self { slots: Slots::new(connections), ..self }
+    }
+
+    /// The limits of a purpose.
+    #[must_use]
+    pub const fn limits(&self, purpose: Purpose) -> ConcurrencyLimits {
+        purpose.limits(self.slots.deliveries)
     }
 
     /// Fetches a document of at most `longest` bytes.
@@ -72,7 +81,7 @@ impl Outgoing {
         let headers = HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/json, */*;q=0.5"))]);
         let (reading, succeeds) = (Reading::Whole(longest), |status: StatusCode| status == StatusCode::OK);
         let (method, body, trust) = (Method::GET, Bytes::new(), Trust::default());
-        self.send(purpose, Asked { method, url: &url, headers, body, reading, succeeds, trust }).await
+        self.send(purpose.into(), Asked { method, url: &url, headers, body, reading, succeeds, trust }).await
     }
 
     /// Fetches SAML metadata, and hands them on as they come. The receiver limits their size: when it closes, the rest is not read.
@@ -85,7 +94,7 @@ impl Outgoing {
             HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/samlmetadata+xml, */*;q=0.5"))]);
         let (reading, succeeds) = (Reading::Pieces(pieces), |status: StatusCode| status == StatusCode::OK);
         let asked = Asked { method: Method::GET, url: &url, headers, body: Bytes::new(), reading, succeeds, trust };
-        self.send(Purpose::Metadata, asked).await.map(drop)
+        self.send(Purpose::Metadata.into(), asked).await.map(drop)
     }
 
     /// Sends a request and reads its answer, whatever its status.
@@ -93,7 +102,7 @@ impl Outgoing {
     /// # Errors
     /// See [`FetchError`].
     pub async fn call(&self, purpose: Purpose, call: Call<'_>) -> Result<Answer, FetchError> {
-        self.call_if(purpose, call, ready(true)).await
+        self.call_if(purpose.into(), call, ready(true)).await
     }
 
     /// The same, if `is_still_wanted` holds. It is awaited after the wait for a slot and the TLS handshake, which can take seconds,
@@ -103,17 +112,17 @@ impl Outgoing {
     /// [`FetchError::Cancelled`] if it does not hold; otherwise see [`FetchError`].
     pub async fn call_if(
         &self,
-        purpose: Purpose,
+        by: Requester<'_>,
         call: Call<'_>,
         is_still_wanted: impl Future<Output = bool>,
     ) -> Result<Answer, FetchError> {
         let Call { method, url, headers, body, longest, trust } = call;
         let (url, reading) = (Url::parse(url).map_err(|_| FetchError::Address)?, Reading::Whole(longest));
         let asked = Asked { method, url: &url, headers, body, reading, succeeds: |_| true, trust };
-        self.send_if(purpose, asked, is_still_wanted).await
+        self.send_if(by, asked, is_still_wanted).await
     }
 
-    /// A connection for another protocol than https, whose servers on the internet are asked at these ports. The caller limits
+    /// A connection to an identity source by another protocol than https, whose servers on the internet are asked at these ports. The caller limits
     /// how long it takes, and how many there are.
     ///
     /// # Errors
@@ -125,7 +134,7 @@ impl Outgoing {
             Host::Ipv4(address) => Host::Ipv4(*address),
             Host::Ipv6(address) => Host::Ipv6(*address),
         };
-        Ok(connect(&self.admitted(&host, port, usual).await?).await?)
+        Ok(connect(&self.admitted(Purpose::IdentityManagers.into(), &host, port, usual).await?).await?)
     }
 
     /// How TLS is spoken to a server.
@@ -142,7 +151,7 @@ impl Outgoing {
     /// # Errors
     /// See [`FetchError`]. Any status that is not one of success is one. Unless no connection came about, the server may have
     /// taken what was sent.
-    pub async fn post(&self, purpose: Purpose, url: &str, headers: HeaderMap, body: Bytes) -> Result<(), FetchError> {
+    pub async fn post(&self, by: Requester<'_>, url: &str, headers: HeaderMap, body: Bytes) -> Result<(), FetchError> {
         let url = Url::parse(url).map_err(|_| FetchError::Address)?;
         let succeeds = |status: StatusCode| status.is_success();
         let asked = Asked {
@@ -154,27 +163,27 @@ impl Outgoing {
             succeeds,
             trust: Trust::default(),
         };
-        self.send(purpose, asked).await.map(drop)
+        self.send(by, asked).await.map(drop)
     }
 
-    async fn send(&self, purpose: Purpose, asked: Asked<'_>) -> Result<Answer, FetchError> {
-        self.send_if(purpose, asked, ready(true)).await
+    async fn send(&self, by: Requester<'_>, asked: Asked<'_>) -> Result<Answer, FetchError> {
+        self.send_if(by, asked, ready(true)).await
     }
 
     async fn send_if(
         &self,
-        purpose: Purpose,
+        by: Requester<'_>,
         asked: Asked<'_>,
         is_still_wanted: impl Future<Output = bool>,
     ) -> Result<Answer, FetchError> {
-        let longest = purpose.longest();
-        let answer = timeout(longest, self.exchange(purpose, asked, is_still_wanted)).await;
+        let longest = by.purpose.longest();
+        let answer = timeout(longest, self.exchange(by, asked, is_still_wanted)).await;
         answer.unwrap_or_else(|_| Err(FetchError::TimedOut(longest.as_secs())))
     }
 
     async fn exchange(
         &self,
-        purpose: Purpose,
+        by: Requester<'_>,
         asked: Asked<'_>,
         is_still_wanted: impl Future<Output = bool>,
     ) -> Result<Answer, FetchError> {
@@ -182,8 +191,8 @@ impl Outgoing {
         let bare = url.username().is_empty() && url.password().is_none();
         let host = url.host().filter(|_| bare && url.scheme() == "https").ok_or(FetchError::Address)?;
         let port = url.port().unwrap_or(HTTPS);
-        let addresses = self.admitted(&host, port, &[HTTPS]).await?;
-        let _slot = self.slots.take(purpose, &addresses).await?;
+        let addresses = self.admitted(by, &host, port, &[HTTPS]).await?;
+        let _slot = self.slots.connection(by, &addresses).await?;
         let stream = connect(&addresses).await?;
         let name = match &host {
             Host::Domain(name) => ServerName::try_from((*name).to_owned()).map_err(|_| FetchError::Address)?,
@@ -195,15 +204,25 @@ impl Outgoing {
     }
 
     /// The addresses of a host that may be reached. The name is not looked up again.
-    async fn admitted(&self, host: &Host<&str>, port: u16, usual: &[u16]) -> Result<Vec<SocketAddr>, FetchError> {
+    async fn admitted(
+        &self,
+        by: Requester<'_>,
+        host: &Host<&str>,
+        port: u16,
+        usual: &[u16],
+    ) -> Result<Vec<SocketAddr>, FetchError> {
         let found: Vec<SocketAddr> = match host {
             Host::Ipv4(address) => vec![(*address, port).into()],
             Host::Ipv6(address) => vec![(*address, port).into()],
             Host::Domain(name) => {
                 let unknown = |error| FetchError::Unknown { host: (*name).to_owned(), error };
-                // Closed only with the process.
-                let _turn = self.look_ups.acquire().await.map_err(io::Error::other)?;
-                lookup_host((*name, port)).await.map_err(unknown)?.collect()
+                let (slot, target) = (self.slots.look_up(by).await?, ((*name).to_owned(), port));
+                // A timeout does not end the thread, so the thread holds the slot.
+                let resolved = spawn_blocking(move || {
+                    let _slot = slot;
+                    target.to_socket_addrs()
+                });
+                resolved.await.map_err(io::Error::other)?.map_err(unknown)?.collect()
             }
         };
         let mut refused = None;

@@ -91,7 +91,7 @@ async fn a_post_arrives_whole_and_any_success_is_one() {
         server.answers(status, more, "thanks");
         let headers =
             HeaderMap::from_iter([(http::header::CONTENT_TYPE, HeaderValue::from_static("application/json"))]);
-        let done = outgoing.post(Purpose::Webhooks, &url, headers, Bytes::from_static(b"{\"a\":1}")).await;
+        let done = outgoing.post(Purpose::Webhooks.into(), &url, headers, Bytes::from_static(b"{\"a\":1}")).await;
         done.map_err(|error| error.to_string())
     };
     assert_eq!(post("202 Accepted", "").await, Ok(()));
@@ -108,10 +108,13 @@ async fn a_post_arrives_whole_and_any_success_is_one() {
 async fn purposes_have_places_of_their_own() {
     let silent = tokio::net::TcpListener::bind("127.0.0.3:0").await.unwrap();
     let url = format!("https://127.0.0.3:{}/", silent.local_addr().unwrap().port());
-    let outgoing = std::sync::Arc::new(Outgoing::new(["127.0.0.0/8".parse().unwrap()], None));
+    let outgoing =
+        std::sync::Arc::new(Outgoing::new(["127.0.0.0/8".parse().unwrap()], None).with_delivery_connections(2));
     for _ in 0..4 {
         let (outgoing, url) = (std::sync::Arc::clone(&outgoing), url.clone());
-        tokio::spawn(async move { outgoing.post(Purpose::Webhooks, &url, HeaderMap::new(), Bytes::new()).await });
+        tokio::spawn(
+            async move { outgoing.post(Purpose::Webhooks.into(), &url, HeaderMap::new(), Bytes::new()).await },
+        );
     }
     let _webhooks = (silent.accept().await.unwrap(), silent.accept().await.unwrap());
     let asked = tokio::spawn(async move { outgoing.get(Purpose::ClientKeys, &url, 9).await.map(drop) });

@@ -29,6 +29,6 @@ pub use error::FetchError;
 pub use exchange::Answer;
 pub use fetch::{Call, Outgoing};
 pub use mail::{Letter, MailFault, MailServer, MailSettings, Offered, Security, WrongSettings};
-pub use slots::Purpose;
+pub use slots::{ConcurrencyLimits, MIN_DELIVERY_CONNECTIONS, Purpose, Requester};
 pub use trust::Trust;
 pub use webhook::signature;

@@ -65,13 +65,13 @@ fn letter(html: &str) -> Letter<'_> {
 }
 
 async fn sent(answers: Answers) -> Result<String, MailFault> {
-    server(answers).await.0.offer(&letter("")).await?.deliver().await
+    server(answers).await.0.offer(&letter(""), || ()).await?.deliver().await
 }
 
 #[tokio::test]
 async fn a_mail_arrives_as_it_was_written() {
     let (server, told) = server(&[(".", "250 2.0.0 queued")]).await;
-    let answer = server.offer(&letter("<p>Hello</p>")).await.unwrap().deliver().await;
+    let answer = server.offer(&letter("<p>Hello</p>"), || ()).await.unwrap().deliver().await;
     assert_eq!(answer, Ok("250 2.0.0 queued".to_owned()));
     let told = told.lock().unwrap().clone();
     for part in [
@@ -114,7 +114,7 @@ async fn a_failure_counts_against_the_email_once_the_sender_is_accepted() {
             tokio::time::pause();
         };
         let letter = letter("");
-        let (offered, ()) = tokio::join!(server.offer(&letter), skip_timeout);
+        let (offered, ()) = tokio::join!(server.offer(&letter, || ()), skip_timeout);
         tokio::time::resume();
         let kind = if is_email_at_fault { MailFault::Later } else { MailFault::Server };
         assert_eq!(offered.err(), Some(kind("the mail server took longer than 30 s".to_owned())));
@@ -162,7 +162,7 @@ async fn a_login_is_for_the_right_server_alone() {
             }
             serve(stream, SECURE, &heard).await;
         });
-        let sent = match MailServer::new(settings).unwrap().offer(&letter("")).await {
+        let sent = match MailServer::new(settings).unwrap().offer(&letter(""), || ()).await {
             Ok(offered) => offered.deliver().await,
             Err(fault) => Err(fault),
         };
@@ -181,7 +181,7 @@ async fn a_login_is_for_the_right_server_alone() {
 #[tokio::test]
 async fn an_offer_that_is_dropped_sends_nothing() {
     let (server, told) = server(&[]).await;
-    drop(server.offer(&letter("")).await.unwrap());
+    drop(server.offer(&letter(""), || ()).await.unwrap());
     assert!(told.lock().unwrap().ends_with("DATA\r\n"));
 }
 

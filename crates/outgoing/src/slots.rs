@@ -7,10 +7,23 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
-use tokio::time::timeout;
 use woad_admission::Source;
 
-use crate::FetchError;
+/// The connections for webhooks, and those for event subscriptions, on a node that has no file descriptors to spare.
+pub const MIN_DELIVERY_CONNECTIONS: usize = 32;
+
+/// How many requests of one purpose may be in progress.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ConcurrencyLimits {
+    /// In all.
+    pub connections: usize,
+    /// To one IP address.
+    pub per_server: usize,
+    /// Of one realm, if the request names it.
+    pub per_realm: usize,
+    /// Waiting for a name server. Each occupies a thread, and one realm gets half of them.
+    pub look_ups: usize,
+}
 
 /// What a request is for. Each purpose has places of its own: servers that are slow to take one kind of request delay no
 /// other kind.
@@ -29,30 +42,20 @@ pub enum Purpose {
 }
 
 impl Purpose {
-    /// All of them.
-    pub const ALL: [Self; 5] =
-        [Self::ClientKeys, Self::Webhooks, Self::IdentityManagers, Self::Metadata, Self::Receivers];
-
-    /// Requests that may be under way at once.
+    /// Its limits on a node that can afford so many connections for each kind of delivery.
     #[must_use]
-    pub const fn places(self) -> usize {
-        match self {
-            Self::ClientKeys | Self::Metadata => 8,
-            Self::Webhooks => 16,
-            Self::IdentityManagers | Self::Receivers => 32,
-        }
-    }
-
-    /// Of these, to one server: whoever names servers that never answer must not keep the places that others need.
-    #[must_use]
-    pub const fn places_of_server(self) -> usize {
-        match self {
-            Self::ClientKeys | Self::Webhooks | Self::Metadata => 2,
+    pub const fn limits(self, deliveries: usize) -> ConcurrencyLimits {
+        let (connections, per_server, per_realm, look_ups) = match self {
+            // Whoever names servers that never respond must not take the connections that others need.
+            Self::ClientKeys => (8, 2, 8, 64),
+            Self::Metadata => (8, 2, 8, 8),
             // Administrators name them, and everybody's sign-in may go through one.
-            Self::IdentityManagers => 16,
-            // Each has one request at a time, and several may be at one server.
-            Self::Receivers => 8,
-        }
+            Self::IdentityManagers => (32, 16, 32, 64),
+            // The jobs limit each destination. Many destinations share an IP address, and must not wait for each other.
+            Self::Webhooks => (deliveries, deliveries, deliveries, 128),
+            Self::Receivers => (deliveries, deliveries, deliveries / 2, 64),
+        };
+        ConcurrencyLimits { connections, per_server, per_realm, look_ups }
     }
 
     /// How long a request may take, from the look-up of the name to the last byte.
@@ -69,74 +72,117 @@ impl Purpose {
     }
 }
 
-/// See the module's documentation.
-pub(crate) struct Slots {
-    purposes: [Arc<Semaphore>; 5],
-    /// Of each server that is being asked. Names cost nothing, so servers are told apart by their address.
-    servers: Mutex<HashMap<(Purpose, Source), Arc<Semaphore>>>,
+/// Whose slots a request takes.
+#[derive(Clone, Copy, Debug)]
+pub struct Requester<'a> {
+    /// What it is for.
+    pub purpose: Purpose,
+    /// The realm that sends it, if each has a limit of its own.
+    pub realm: Option<&'a str>,
+}
+
+impl From<Purpose> for Requester<'_> {
+    fn from(purpose: Purpose) -> Self {
+        Self { purpose, realm: None }
+    }
 }
 
 /// Taken until it is dropped.
-pub(crate) struct Slot {
-    _server: OwnedSemaphorePermit,
-    _purpose: OwnedSemaphorePermit,
+pub(crate) type Slot = Vec<OwnedSemaphorePermit>;
+
+/// Something that only a limited number of requests may use.
+#[derive(PartialEq, Eq, Hash)]
+enum Resource {
+    LookUps,
+    RealmLookUps(String),
+    Connections,
+    RealmConnections(String),
+    /// Names cost nothing, so servers are told apart by their address.
+    Server(Source),
 }
 
-impl Default for Slots {
-    fn default() -> Self {
-        Self { purposes: Purpose::ALL.map(|of| Arc::new(Semaphore::new(of.places()))), servers: Mutex::default() }
-    }
+/// See the module's documentation.
+pub(crate) struct Slots {
+    pub(crate) deliveries: usize,
+    in_use: Mutex<HashMap<(Purpose, Resource), Arc<Semaphore>>>,
 }
 
 impl Slots {
-    /// Takes a slot. A webhook waits for only a third of its time limit, because the outbox can queue it again: a server that shares
-    /// its IP address with hanging ones must not time out together with them.
-    pub(crate) async fn take(&self, purpose: Purpose, addresses: &[SocketAddr]) -> Result<Slot, FetchError> {
-        let slot = self.wait_for(purpose, addresses);
-        if purpose == Purpose::Webhooks {
-            return Ok(timeout(purpose.longest() / 3, slot).await.map_err(|_| FetchError::NoSlot)??);
-        }
-        Ok(slot.await?)
+    pub(crate) fn new(deliveries: usize) -> Self {
+        Self { deliveries, in_use: Mutex::default() }
     }
 
-    /// Waits for a slot of the server at these addresses, then for one of the purpose: who waits for a server keeps nothing
-    /// that others need.
-    async fn wait_for(&self, purpose: Purpose, addresses: &[SocketAddr]) -> io::Result<Slot> {
+    /// Waits for a slot in which to resolve a name.
+    pub(crate) async fn look_up(&self, by: Requester<'_>) -> io::Result<Slot> {
+        let of_realm = by.realm.map(str::to_owned).map(Resource::RealmLookUps);
+        self.acquire(by.purpose, of_realm.into_iter().chain([Resource::LookUps])).await
+    }
+
+    /// Waits for a slot in which to connect to the server at these addresses.
+    pub(crate) async fn connection(&self, by: Requester<'_>, addresses: &[SocketAddr]) -> io::Result<Slot> {
+        let of_realm = by.realm.map(str::to_owned).map(Resource::RealmConnections);
         let server = addresses.first().map_or(Source::Local, |address| Source::of(address.ip()));
-        // Closed only with the process.
-        let server = self.of(purpose, server).acquire_owned().await.map_err(io::Error::other)?;
-        let [client_keys, webhooks, identity_managers, metadata, receivers] = &self.purposes;
-        let all = match purpose {
-            Purpose::ClientKeys => client_keys,
-            Purpose::Webhooks => webhooks,
-            Purpose::IdentityManagers => identity_managers,
-            Purpose::Metadata => metadata,
-            Purpose::Receivers => receivers,
-        };
-        let purpose = Arc::clone(all).acquire_owned().await.map_err(io::Error::other)?;
-        Ok(Slot { _server: server, _purpose: purpose })
+        self.acquire(by.purpose, of_realm.into_iter().chain([Resource::Server(server), Resource::Connections])).await
     }
 
-    fn of(&self, purpose: Purpose, server: Source) -> Arc<Semaphore> {
-        let mut servers = self.servers.lock().unwrap_or_else(PoisonError::into_inner);
+    /// The shared resource comes last, so that a request that waits for its realm or server holds nothing that others need.
+    async fn acquire(&self, purpose: Purpose, resources: impl Iterator<Item = Resource>) -> io::Result<Slot> {
+        let mut slot = Slot::new();
+        for resource in resources {
+            // Closed only with the process.
+            slot.push(self.semaphore(purpose, resource).acquire_owned().await.map_err(io::Error::other)?);
+        }
+        Ok(slot)
+    }
+
+    fn semaphore(&self, purpose: Purpose, resource: Resource) -> Arc<Semaphore> {
+        let limits = purpose.limits(self.deliveries);
+        let limit = match resource {
+            Resource::LookUps => limits.look_ups,
+            Resource::Connections => limits.connections,
+            Resource::RealmLookUps(_) => limits.look_ups / 2,
+            Resource::RealmConnections(_) => limits.per_realm,
+            Resource::Server(_) => limits.per_server,
+        };
+        let mut in_use = self.in_use.lock().unwrap_or_else(PoisonError::into_inner);
         // Whoever waits for a slot or has one holds the semaphore.
-        servers.retain(|_, slots| Arc::strong_count(slots) > 1);
-        let new = || Arc::new(Semaphore::new(purpose.places_of_server()));
-        Arc::clone(servers.entry((purpose, server)).or_insert_with(new))
+        in_use.retain(|_, slots| Arc::strong_count(slots) > 1);
+        Arc::clone(in_use.entry((purpose, resource)).or_insert_with(|| Arc::new(Semaphore::new(limit))))
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use tokio::time::timeout;
+
     use super::*;
 
+    /// Takes slots until there is none.
+    async fn take_all<S>(take: impl AsyncFn() -> io::Result<S>) -> Vec<S> {
+        let mut taken = Vec::new();
+        while let Ok(slot) = timeout(Duration::from_secs(1), take()).await {
+            taken.push(slot.unwrap());
+        }
+        taken
+    }
+
     #[tokio::test(start_paused = true)]
-    async fn a_webhook_behind_hanging_requests_is_given_back_before_it_times_out() {
-        let (slots, server) = (Slots::default(), [SocketAddr::from(([127, 0, 0, 1], 443))]);
-        let take = || slots.take(Purpose::Webhooks, &server);
-        let hanging = [take().await.unwrap(), take().await.unwrap()];
-        assert!(matches!(timeout(Purpose::Webhooks.longest() / 2, take()).await, Ok(Err(FetchError::NoSlot))));
-        drop(hanging);
-        assert!(take().await.is_ok());
+    async fn deliveries_to_one_ip_address_do_not_wait_for_each_other() {
+        let (slots, server) = (Slots::new(100), [SocketAddr::from(([127, 0, 0, 1], 443))]);
+        for (purpose, limit) in [(Purpose::Webhooks, 100), (Purpose::Receivers, 100), (Purpose::ClientKeys, 2)] {
+            assert_eq!(take_all(async || slots.connection(purpose.into(), &server).await).await.len(), limit);
+        }
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_realm_leaves_slots_to_other_realms_and_to_sign_ins() {
+        let (slots, mut hanging) = (Slots::new(32), Vec::new());
+        for realm in ["cms", "atlas"] {
+            let by = |purpose| Requester { purpose, realm: Some(realm) };
+            hanging.push(take_all(async || slots.look_up(by(Purpose::Webhooks)).await).await);
+            hanging.push(take_all(async || slots.connection(by(Purpose::Receivers), &[]).await).await);
+        }
+        hanging.push(take_all(async || slots.look_up(Purpose::IdentityManagers.into()).await).await);
+        assert_eq!(hanging.iter().map(Vec::len).collect::<Vec<_>>(), [64, 16, 64, 16, 64]);
     }
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use axum::http::HeaderMap;
 use bytes::Bytes;
 use raft_store_core::{Abort, StoreError, Tx, TxDecision, View};
-use woad_outgoing::{Answer, Call, FetchError, MailServer, Outgoing, Purpose};
+use woad_outgoing::{Answer, Call, FetchError, MailServer, Outgoing, Purpose, Requester};
 
 use super::Work;
 use crate::leadership::FenceError;
@@ -26,9 +26,9 @@ impl Egress {
 pub(super) struct SendPermit<'a>(&'a Egress);
 
 impl<'a> SendPermit<'a> {
-    /// Posts a webhook.
-    pub(super) async fn post(self, url: &str, headers: HeaderMap, body: Bytes) -> Result<(), FetchError> {
-        self.0.outgoing.post(Purpose::Webhooks, url, headers, body).await
+    /// Posts a realm's webhook.
+    pub(super) async fn post(self, realm: &str, url: &str, headers: HeaderMap, body: Bytes) -> Result<(), FetchError> {
+        self.0.outgoing.post(Requester { purpose: Purpose::Webhooks, realm: Some(realm) }, url, headers, body).await
     }
 
     /// The mail server, for one email; `None` if this node has none configured.
@@ -52,12 +52,12 @@ impl Work {
     /// A confirmation from before the connection could be older than the next leader's first request.
     pub(super) async fn call_if_current(
         &self,
-        purpose: Purpose,
+        by: Requester<'_>,
         call: Call<'_>,
         is_current: impl FnMut(&View<'_>) -> Result<bool, Abort> + Send,
     ) -> Result<Answer, FetchError> {
         let is_confirmed = async { matches!(self.confirm(is_current).await, Ok((true, _))) };
-        self.post.egress.outgoing.call_if(purpose, call, is_confirmed).await
+        self.post.egress.outgoing.call_if(by, call, is_confirmed).await
     }
 
     /// Runs a transaction that reserves a request for this process, and allows the request if it succeeded. No other node sends

@@ -46,7 +46,7 @@ use crate::store::Member;
 use lead::{Declared, declare};
 
 pub use metrics::JobMetrics;
-pub use outbox::{MAILS_AT_ONCE, OutboxMetrics, Post};
+pub use outbox::{MAIL_CONNECTIONS, MAILS_AT_ONCE, OutboxMetrics, Post, WEBHOOKS_PER_QUEUE};
 use work::Work;
 
 /// The jobs of the node that leads.

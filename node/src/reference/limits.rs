@@ -232,8 +232,8 @@ fn client_keys() -> Vec<Row> {
         ("Pause before a client's keys are fetched anew", span(PAUSE), "anybody can send what no key fits"),
         ("Use of a client's last keys while no newer ones can be fetched", span(LAST_KEYS), "its server may be down"),
         ("Time for a request for a client's keys", span(keys.longest()), "somebody waits for it"),
-        ("Such requests at once", keys.places().to_string(), "clients name these servers"),
-        ("Of these to one server", keys.places_of_server().to_string(), "it may never answer"),
+        ("Such requests at once", keys.limits(0).connections.to_string(), "clients name these servers"),
+        ("Of these to one server", keys.limits(0).per_server.to_string(), "it may never answer"),
     ]
 }
 
@@ -247,8 +247,17 @@ fn messages() -> Vec<Row> {
             crate::jobs::MAILS_AT_ONCE.to_string(),
             "few mail servers like more connections from one sender",
         ),
-        ("Webhooks at once", webhooks.places().to_string(), "each has a connection"),
-        ("Of these to one server", webhooks.places_of_server().to_string(), "it may never answer"),
+        (
+            "Mails at once, including stalled ones",
+            crate::jobs::MAIL_CONNECTIONS.to_string(),
+            "a slow recipient must not delay others",
+        ),
+        (
+            "Webhooks at once",
+            format!("{} to {}", woad_outgoing::MIN_DELIVERY_CONNECTIONS, crate::resources::MAX_DELIVERY_CONNECTIONS),
+            "as open files and memory allow",
+        ),
+        ("Of these from one realm to one server", crate::jobs::WEBHOOKS_PER_QUEUE.to_string(), "it may never answer"),
         (
             "Mails to one address that strangers cause",
             mail_count::ADDRESS_FREE.to_string(),

@@ -1,6 +1,7 @@
 //! How files and memory are shared out.
 
 use woad_http::LoadLimits;
+use woad_outgoing::MIN_DELIVERY_CONNECTIONS;
 
 use super::files::for_https;
 use crate::config::Limits;
@@ -22,6 +23,8 @@ const LEAST_CONNECTIONS: u64 = 64;
 const LEAST_BYTES: u64 = 8 * MIB;
 /// And at most: more is not in flight on any line.
 const MOST_BYTES: u64 = 256 * MIB;
+/// Connections for webhooks, and those for event subscriptions, at most.
+pub const MAX_DELIVERY_CONNECTIONS: usize = 1024;
 
 /// The share of each part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -32,6 +35,8 @@ pub struct Plan {
     pub connections: usize,
     /// Of these, from one source.
     pub connections_per_source: usize,
+    /// Connections for webhooks, and as many for event subscriptions.
+    pub delivery_connections: usize,
     /// Requests and their bytes under way.
     pub load: LoadLimits,
 }
@@ -47,11 +52,13 @@ impl Plan {
         let connections = connections.min(for_https(files)).min((rest / 2 / CONNECTION).max(LEAST_CONNECTIONS));
         let requests = u64::from(limits.requests).min(rest / 4 / REQUEST);
         let bytes = (rest / 4).clamp(LEAST_BYTES, MOST_BYTES);
+        let deliveries = ((for_https(files) - connections) / 2).min(rest / 16 / CONNECTION);
         let size = |value: u64| usize::try_from(value).unwrap_or(usize::MAX);
         Self {
             memory,
             connections: size(connections),
             connections_per_source: size(connections.min(u64::from(limits.connections_per_source))),
+            delivery_connections: size(deliveries).clamp(MIN_DELIVERY_CONNECTIONS, MAX_DELIVERY_CONNECTIONS),
             load: LoadLimits { requests: size(requests), bytes: size(bytes) },
         }
     }
@@ -74,6 +81,15 @@ mod tests {
         assert_eq!(plan(2048, 4096), (640, 1024, 256));
         assert_eq!(plan(1 << 20, 256), (960, 360, 22));
         assert_eq!(plan(1 << 20, 64), (341, 128, 8));
+    }
+
+    #[test]
+    fn deliveries_get_the_file_descriptors_that_https_leaves() {
+        let deliveries = |(files, mib): (u64, u64)| Plan::of(&Limits::default(), files, mib * MIB).delivery_connections;
+        assert_eq!(
+            [(8192, 1024), (6000, 1024), (FEWEST_FILES, 1024), (8192, 256)].map(deliveries),
+            [1024, 248, 32, 120]
+        );
     }
 
     #[test]

@@ -110,7 +110,10 @@ pub async fn run(config: Config, opener: Arc<dyn Opener>, controls: Controls) ->
     let throttle = ThrottleLimits { burst: limits.failures, per_minute: limits.failures_per_minute };
     let authorities = Authorities::of(config.certificates.authorities.clone());
     let allowed: Vec<Network> = config.outgoing.allow.iter().map(|allowed| allowed.0).collect();
-    let outgoing = Arc::new(Outgoing::new(allowed, config.outgoing.authorities.clone()));
+    let plan = Plan::of(&config.limits, resources::raise_files()?, resources::memory_limit());
+    tracing::info!(?plan, "limits of this machine");
+    let outgoing = Outgoing::new(allowed, config.outgoing.authorities.clone());
+    let outgoing = Arc::new(outgoing.with_delivery_connections(plan.delivery_connections));
     let mail = config.mail.server(config.outgoing.authorities.clone());
     let mail = mail.map_err(|(key, why)| RunError::File { key, why })?;
     let post = Arc::new(jobs::Post::new(mail, Arc::clone(&outgoing)));
@@ -126,8 +129,6 @@ pub async fn run(config: Config, opener: Arc<dyn Opener>, controls: Controls) ->
     };
     let lifecycle = Lifecycle::new(Arc::clone(&status), opener, options, parts);
     let lifecycle = Arc::new(lifecycle);
-    let plan = Plan::of(&config.limits, resources::raise_files()?, resources::memory_limit());
-    tracing::info!(?plan, "limits of this machine");
     let load = Load::new(plan.load, metrics.load.clone());
     let pressure = resources::watch(Arc::clone(&load), plan.memory, metrics.memory.clone());
     let pressure = tokio::spawn(pressure);

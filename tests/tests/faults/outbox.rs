@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
+use std::net::TcpListener;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
@@ -40,6 +41,13 @@ async fn write(cluster: &Cluster, place: usize, hook: &str) -> Result<()> {
     Ok(())
 }
 
+/// The configuration with which a node reaches and trusts the test's webhook servers.
+fn outgoing_section(folder: &TempDir, authority: &Authority) -> Result<String> {
+    let file = folder.path().join("authority.pem");
+    fs::write(&file, authority.pem())?;
+    Ok(format!("[outgoing]\nallow = ['127.0.0.0/8']\nauthorities = '{}'\n", file.display()))
+}
+
 fn id(message: &Value) -> String {
     message["id"].as_str().unwrap_or_default().to_owned()
 }
@@ -57,11 +65,8 @@ fn counted(ids: impl IntoIterator<Item = String>) -> BTreeMap<String, usize> {
 async fn messages_outlive_their_senders() -> Result<()> {
     let kills = sized(3, 10);
     let (folder, authority) = (TempDir::with_prefix("woad-hook-")?, Authority::new()?);
-    let file = folder.path().join("authority.pem");
-    fs::write(&file, authority.pem())?;
     let (mail_at, hook_at) = (free_address()?, free_address()?);
-    let outgoing = format!("[outgoing]\nallow = ['127.0.0.0/8']\nauthorities = '{}'\n", file.display());
-    let sections = MailSink::section(mail_at) + &outgoing;
+    let sections = MailSink::section(mail_at) + &outgoing_section(&folder, &authority)?;
     let mut cluster = Cluster::configured(Setup::default(), &sections).await?;
 
     // Both receivers are down.
@@ -125,6 +130,46 @@ async fn messages_outlive_their_senders() -> Result<()> {
     ensure!(hooks.len() == written, "{} of {written} webhooks came", hooks.len());
     ensure!(again <= kills * WEBHOOKS_AT_ONCE, "{again} webhooks came twice after {kills} kills");
     println!("{kills} kills: {written} mails, {} in doubt; {written} webhooks, {again} again", doubtful.len());
+    cluster.finish().await
+}
+
+/// The healthy messages arrive before the first attempt of any other has timed out.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn hanging_servers_and_recipients_do_not_delay_healthy_ones() -> Result<()> {
+    let (folder, authority) = (TempDir::with_prefix("woad-hook-")?, Authority::new()?);
+    let (mail_at, hook_at) = (free_address()?, free_address()?);
+    let sink = MailSink::start(mail_at, Duration::ZERO).await?;
+    let hook = Hook::start(hook_at, &authority, folder.path(), Duration::ZERO).await?;
+    let sections = MailSink::section(mail_at) + &outgoing_section(&folder, &authority)?;
+    let cluster = Cluster::configured(Setup { nodes: 1, ..Setup::default() }, &sections).await?;
+    let send = async |kind: &str, to: String| {
+        cluster.node(0)?.admin.post(MESSAGES, &json!({ "kind": kind, "to": to })).await?.expect(201)
+    };
+    let none_timed_out = async |kind: &str| {
+        let unsent = in_state(&cluster, kind, &["waiting", "under-way"]).await?;
+        ensure!(unsent.len() >= 5 && unsent.iter().all(|message| message["answer"] == ""), "{unsent:?}");
+        Ok(())
+    };
+    // Emails of one queue begin in order of age.
+    for number in 0..5 {
+        send("mail", format!("ann{number}@{}", MailSink::HANGING_DOMAIN)).await?;
+    }
+    send("mail", "bob@woad.test".to_owned()).await?;
+    eventually("the healthy email has arrived", LIMIT, async || sink.mails().pop()).await?;
+    none_timed_out("mail").await?;
+
+    // They share the healthy server's IP address, and are few enough for a node with the fewest connections.
+    let hanging = (0..10).map(|_| TcpListener::bind("127.0.0.1:0")).collect::<Result<Vec<_>, _>>()?;
+    for server in &hanging {
+        send("webhook", format!("https://{}/", server.local_addr()?)).await?;
+    }
+    let all_hang =
+        async || in_state(&cluster, "webhook", &["under-way"]).await.ok().filter(|all| all.len() == hanging.len());
+    eventually("each server has an attempt", LIMIT, all_hang).await?;
+    send("webhook", format!("https://127.0.0.1:{}/", hook_at.port())).await?;
+    eventually("the healthy webhook has arrived", LIMIT, async || hook.requests().pop()).await?;
+    none_timed_out("webhook").await?;
+    drop(hanging);
     cluster.finish().await
 }
 

@@ -92,6 +92,12 @@ impl Target {
             && read.get::<Receivers>(key)?.is_some_and(|receiver| receiver.revision == self.receiver.revision))
     }
 
+    /// The id of its realm.
+    #[must_use]
+    pub fn realm_id(&self) -> &str {
+        self.realm.key.as_str()
+    }
+
     /// Its address.
     #[must_use]
     pub fn url(&self) -> &str {

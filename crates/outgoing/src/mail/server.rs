@@ -84,15 +84,17 @@ impl MailServer {
         Ok(Self { settings, from, hello, tls: OnceCell::new() })
     }
 
-    /// Asks whether the server takes a mail. If it does, it waits for it then.
+    /// Asks whether the server takes a mail. If it does, it waits for it then. `on_reached` is called once the server has accepted
+    /// the sender: any later delay or failure is specific to this email.
     ///
     /// # Errors
     /// See [`MailFault`]; never [`MailFault::Unanswered`].
-    pub async fn offer(&self, letter: &Letter<'_>) -> Result<Offered, MailFault> {
+    pub async fn offer(&self, letter: &Letter<'_>, on_reached: impl FnOnce()) -> Result<Offered, MailFault> {
         let (message, deadline) = (letter.message(&self.from)?, Instant::now() + OFFER);
         let late = || format!("the mail server took longer than {} s", OFFER.as_secs());
         let begun = timeout_at(deadline, self.begin_transaction(message.envelope())).await;
         let mut connection = begun.map_err(|_| MailFault::Server(late()))??;
+        on_reached();
         // The server works, so a failure from here on counts against this email. Otherwise a few recipients at which the server
         // hangs would be retried without backoff, and occupy every connection.
         let name_recipients = async {

@@ -40,7 +40,7 @@ impl Attempt<'_> {
     /// Sends the message, and returns once the store knows what became of it.
     pub(super) async fn run(self) -> Outcome {
         let by = self.work.caller();
-        let found = self.work.confirm(|view| outbox::show(view, self.at, &by)).await;
+        let found = self.post.throttled(self.work.confirm(|view| outbox::show(view, self.at, &by))).await;
         // It may have come to its end since its turn was found, and says nothing any more.
         let waits = |shown: &Shown| matches!(shown.message.row.state(), Ok(State::Waiting));
         let Ok((shown, permit)) = found else {
@@ -72,7 +72,7 @@ impl Attempt<'_> {
         let id = self.at.1.to_string();
         let letter = Letter { id: &id, to: &mail.to, subject: &mail.subject, text: &mail.text, html: &mail.html };
         let offered = tokio::select! {
-            offered = server.offer(&letter) => offered,
+            offered = server.offer(&letter, || self.post.reached_mail_server(self.at)) => offered,
             () = self.post.stop.cancelled() => return Came::Nowhere,
         };
         match offered {
@@ -104,7 +104,7 @@ impl Attempt<'_> {
             let token = backchannel::token(view, &self.at.0, &services.keys, logout, random)?;
             Ok(token.map(|token| ("application/x-www-form-urlencoded", format!("logout_token={token}"))))
         });
-        match signed.await.map(|done| done.answer) {
+        match self.post.throttled(signed).await.map(|done| done.answer) {
             Ok(Some((kind, body))) => {
                 self.post(&logout.url, HeaderMap::from_iter([(CONTENT_TYPE, HeaderValue::from_static(kind))]), body)
                     .await
@@ -122,7 +122,7 @@ impl Attempt<'_> {
 
     async fn post(&self, url: &str, headers: HeaderMap, body: String) -> Came {
         let Some(permit) = self.claim().await else { return Came::Nowhere };
-        let done = permit.post(url, headers, Bytes::from(body)).await;
+        let done = permit.post(&self.at.0, url, headers, Bytes::from(body)).await;
         Came::To(of_webhook(done), true)
     }
 
@@ -132,7 +132,7 @@ impl Attempt<'_> {
         if self.post.stop.is_cancelled() {
             return None;
         }
-        match self.work.reserve(|tx| outbox::claim(tx, self.at, &own)).await {
+        match self.post.throttled(self.work.reserve(|tx| outbox::claim(tx, self.at, &own))).await {
             Ok(permit) => permit,
             Err(StoreError::Unknown { .. }) => {
                 // It may yet be marked, until the transaction's deadline.
@@ -158,7 +158,7 @@ impl Attempt<'_> {
         let (own, request) = (self.post.sender(self.work.node), self.work.request());
         loop {
             let end = self.work.store().transact(&request, |tx| outbox::end(tx, self.at, &own, claimed, outcome));
-            match end.await {
+            match self.post.throttled(end).await {
                 Ok(_) => return self.work.done(),
                 // This node ends: the next process settles it.
                 Err(StoreError::Stopped) => return,
@@ -187,7 +187,6 @@ fn of_webhook(done: Result<(), FetchError>) -> Outcome {
         }
         // One that takes the connection and drops it may have the message, and is not to be asked every second for four days.
         Err(error @ (FetchError::Status(_) | FetchError::Http(_))) => Outcome::Later(error.to_string()),
-        Err(FetchError::NoSlot) => Outcome::NotTried,
         Err(error) => Outcome::Unreachable(error.to_string()),
     }
 }

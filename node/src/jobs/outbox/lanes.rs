@@ -1,134 +1,233 @@
-//! How many messages may be on their way to one receiver, and how long one is left alone that does not answer.
+//! How many messages are sent to one destination at once, and the backoff of a destination that can't be reached.
 
-use std::collections::{BTreeMap, BTreeSet};
-use std::time::{Duration, Instant};
+use std::collections::BTreeMap;
+use std::time::Duration;
 
-use woad_identity::outbox::{Kind, MessageKey};
-use woad_outgoing::Purpose;
+use tokio::time::Instant;
+use woad_identity::outbox::{Kind, MessageKey, Priority, Queue};
 
-/// Mails that are being sent at once.
+use super::pool::{ConnectionPool, TrafficClass};
+
+/// Emails that are sent at once, without those that are stalled.
 pub const MAILS_AT_ONCE: usize = 4;
-/// How long a receiver is left alone after it could not be reached once. The time doubles.
-const REST: Duration = Duration::from_millis(500);
-/// The longest such time: when the receiver is back, nobody should have to wait long.
-const MOST_REST: Duration = Duration::from_secs(30);
+/// Connections to the mail server, including those of stalled emails.
+pub const MAIL_CONNECTIONS: usize = 16;
+/// Webhooks that one realm sends to one server at once.
+pub const WEBHOOKS_PER_QUEUE: usize = 2;
+/// An email is stalled this long after the mail server accepted the sender, as when it waits for the recipient's name server.
+const STALLED_AFTER: Duration = Duration::from_secs(2);
+/// The backoff after a destination could not be reached once. It doubles with each failure.
+const MIN_BACKOFF: Duration = Duration::from_millis(500);
+/// The longest backoff: when the destination is back, nobody should have to wait long.
+const MAX_BACKOFF: Duration = Duration::from_secs(30);
 
-/// The way to one receiver.
+/// The key of the mail server's lane.
+const MAIL_SERVER: Queue = Queue { realm: String::new(), kind: Kind::Mail, destination: String::new() };
+
+/// The connection of an attempt in progress.
+struct Connection {
+    class: TrafficClass,
+    began: Instant,
+    /// When the mail server accepted the sender.
+    reached: Option<Instant>,
+}
+
+/// The state of one destination.
 #[derive(Default)]
 struct Lane {
-    busy: usize,
-    /// How often in a row it could not be reached.
+    attempts: BTreeMap<MessageKey, Connection>,
+    /// How often in a row the destination could not be reached.
     failures: u32,
-    rests_until: Option<Instant>,
+    backoff_until: Option<Instant>,
 }
 
-/// The ways to all receivers, and what is on them.
-#[derive(Default)]
-pub(super) struct Lanes {
-    lanes: BTreeMap<(Kind, String), Lane>,
-    under_way: BTreeSet<MessageKey>,
-}
+impl Lane {
+    fn has_room(&self, kind: Kind) -> bool {
+        let limit = match kind {
+            Kind::Mail => MAILS_AT_ONCE,
+            Kind::Webhook => WEBHOOKS_PER_QUEUE,
+        };
+        let is_active = |attempt: &&Connection| attempt.reached.is_none_or(|at| at.elapsed() < STALLED_AFTER);
+        self.attempts.values().filter(is_active).count() < limit && !self.backs_off_at(Instant::now())
+    }
 
-const fn places(kind: Kind) -> usize {
-    match kind {
-        Kind::Mail => MAILS_AT_ONCE,
-        Kind::Webhook => Purpose::Webhooks.places_of_server(),
+    fn backs_off_at(&self, time: Instant) -> bool {
+        self.backoff_until.is_some_and(|until| time < until)
+    }
+
+    const fn record_success(&mut self) {
+        self.failures = 0;
+        self.backoff_until = None;
+    }
+
+    /// Attempts that were in progress together count as one failure.
+    fn record_failure(&mut self, began: Instant) {
+        if !self.backs_off_at(began) {
+            let backoff = MIN_BACKOFF.saturating_mul(2_u32.saturating_pow(self.failures)).min(MAX_BACKOFF);
+            (self.failures, self.backoff_until) = (self.failures.saturating_add(1), Some(Instant::now() + backoff));
+        }
     }
 }
 
-const fn places_of_all(kind: Kind) -> usize {
-    match kind {
-        Kind::Mail => MAILS_AT_ONCE,
-        Kind::Webhook => Purpose::Webhooks.places(),
+/// The destinations that have attempts in progress or could not be reached.
+pub(super) struct Lanes {
+    by_queue: BTreeMap<Queue, Lane>,
+    mail_pool: ConnectionPool,
+    webhook_pool: ConnectionPool,
+}
+
+/// All realms share the lane of the mail server. For webhooks each has its own, because a server may hang on one realm's paths only.
+fn lane_key(queue: &Queue) -> Queue {
+    match queue.kind {
+        Kind::Mail => MAIL_SERVER,
+        Kind::Webhook => queue.clone(),
     }
 }
 
 impl Lanes {
-    /// Takes a place for a message; `false`: there is none now.
-    pub(super) fn enter(&mut self, kind: Kind, host: &str, at: &MessageKey) -> bool {
-        let of_kind = || self.lanes.iter().filter(|((of, _), _)| *of == kind).map(|(_, lane)| lane);
-        let all: usize = of_kind().map(|lane| lane.busy).sum();
-        let failing: usize = of_kind().filter(|lane| lane.failures > 0).map(|lane| lane.busy).sum();
-        let lane = self.lanes.entry((kind, host.to_owned())).or_default();
-        // Half of the connections are reserved for servers whose last attempt did not fail.
-        if kind == Kind::Webhook && lane.failures > 0 && failing >= places_of_all(kind) / 2 {
-            return false;
+    pub(super) const fn new(webhook_connections: usize) -> Self {
+        Self {
+            by_queue: BTreeMap::new(),
+            mail_pool: ConnectionPool::new(MAIL_CONNECTIONS),
+            webhook_pool: ConnectionPool::new(webhook_connections),
         }
-        let rests = lane.rests_until.is_some_and(|until| Instant::now() < until);
-        if rests || lane.busy >= places(kind) || all >= places_of_all(kind) || self.under_way.contains(at) {
-            return false;
-        }
-        lane.busy += 1;
-        self.under_way.insert(at.clone())
     }
 
-    /// Gives the place back. Says whether the receiver could be reached before, and can't be now. `reached` is `None` if
+    const fn pool(&mut self, kind: Kind) -> &mut ConnectionPool {
+        match kind {
+            Kind::Mail => &mut self.mail_pool,
+            Kind::Webhook => &mut self.webhook_pool,
+        }
+    }
+
+    /// Takes a connection for a message; `false`: there is none now.
+    pub(super) fn enter(&mut self, queue: &Queue, priority: Priority, message: &MessageKey) -> bool {
+        let key = lane_key(queue);
+        let lane = self.by_queue.get(&key);
+        if lane.is_some_and(|lane| !lane.has_room(queue.kind) || lane.attempts.contains_key(message)) {
+            return false;
+        }
+        let class =
+            TrafficClass { realm: queue.realm.clone(), priority, is_retry: lane.is_some_and(|lane| lane.failures > 0) };
+        if !self.pool(queue.kind).acquire(&class) {
+            return false;
+        }
+        let connection = Connection { class, began: Instant::now(), reached: None };
+        self.by_queue.entry(key).or_default().attempts.insert(message.clone(), connection);
+        true
+    }
+
+    /// Notes that the mail server works, however long it then takes for this email.
+    pub(super) fn reached_mail_server(&mut self, message: &MessageKey) {
+        let Some(lane) = self.by_queue.get_mut(&MAIL_SERVER) else { return };
+        lane.record_success();
+        if let Some(connection) = lane.attempts.get_mut(message) {
+            connection.reached = Some(Instant::now());
+        }
+    }
+
+    /// Gives the connection back. Returns whether the destination could be reached before, and can't be now. `reached` is `None` if
     /// nothing was sent, which leaves the backoff as it is.
-    pub(super) fn leave(&mut self, kind: Kind, host: &str, at: &MessageKey, reached: Option<bool>) -> bool {
-        self.under_way.remove(at);
-        let key = (kind, host.to_owned());
-        let Some(lane) = self.lanes.get_mut(&key) else { return false };
-        lane.busy = lane.busy.saturating_sub(1);
-        if reached.is_none() && lane.failures > 0 {
-            return false;
-        }
-        if reached.unwrap_or(true) {
-            (lane.failures, lane.rests_until) = (0, None);
-            if lane.busy == 0 {
-                self.lanes.remove(&key);
+    pub(super) fn leave(&mut self, queue: &Queue, message: &MessageKey, reached: Option<bool>) -> bool {
+        let Some((key, mut lane)) = self.by_queue.remove_entry(&lane_key(queue)) else { return false };
+        // A mail server that serves other connections only limits their number.
+        let is_serving = lane.attempts.values().any(|attempt| attempt.reached.is_some());
+        let is_first_failure = reached == Some(false) && lane.failures == 0 && !is_serving;
+        if let Some(Connection { class, began, .. }) = lane.attempts.remove(message) {
+            self.pool(queue.kind).release(class);
+            match reached {
+                Some(true) => lane.record_success(),
+                Some(false) => lane.record_failure(began),
+                None => {}
             }
-            false
-        } else {
-            let rest = REST.saturating_mul(2_u32.saturating_pow(lane.failures)).min(MOST_REST);
-            lane.failures = lane.failures.saturating_add(1);
-            lane.rests_until = Some(Instant::now() + rest);
-            lane.failures == 1
         }
+        if lane.failures > 0 || !lane.attempts.is_empty() {
+            self.by_queue.insert(key, lane);
+        }
+        is_first_failure
     }
 
-    pub(super) fn is_empty(&self) -> bool {
-        self.under_way.is_empty()
+    pub(super) const fn is_empty(&self) -> bool {
+        self.mail_pool.is_idle() && self.webhook_pool.is_idle()
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use tokio::time::advance;
     use woad_identity::ids::MessageId;
 
     use super::*;
 
-    fn at(number: u8) -> MessageKey {
-        (String::new(), MessageId([number; 16]))
+    fn message(queue: &Queue, number: u8) -> MessageKey {
+        (queue.realm.clone(), MessageId([number; 16]))
     }
 
-    #[test]
-    fn an_attempt_that_sent_nothing_does_not_end_the_backoff() {
-        let key = (Kind::Webhook, "a".to_owned());
-        let mut lanes =
-            Lanes { lanes: [(key.clone(), Lane { failures: 3, ..Lane::default() })].into(), ..Lanes::default() };
-        assert!(lanes.enter(Kind::Webhook, "a", &at(1)) && !lanes.leave(Kind::Webhook, "a", &at(1), None));
-        assert_eq!(lanes.lanes.get(&key).map(|lane| (lane.failures, lane.busy)), Some((3, 0)));
+    fn webhooks(realm: &str, server: &str) -> Queue {
+        Queue { realm: realm.to_owned(), kind: Kind::Webhook, destination: server.to_owned() }
     }
 
-    #[test]
-    fn unreachable_servers_leave_half_of_the_connections_to_the_others() {
-        let failed = |number: u8| ((Kind::Webhook, number.to_string()), Lane { failures: 1, ..Lane::default() });
-        let mut lanes = Lanes { lanes: (0..20).map(failed).collect(), ..Lanes::default() };
-        let mut enter = |number: &u8| lanes.enter(Kind::Webhook, &number.to_string(), &at(*number));
-        assert_eq!([(0..20).filter(&mut enter).count(), (20..40).filter(&mut enter).count()], [8, 8]);
+    fn emails(realm: &str) -> Queue {
+        Queue { kind: Kind::Mail, ..webhooks(realm, "") }
     }
 
-    #[test]
-    fn a_receiver_that_is_slow_or_down_holds_up_no_other() {
-        let mut lanes = Lanes::default();
-        let mut enter = |host: &str, number| lanes.enter(Kind::Webhook, host, &at(number));
-        assert!(enter("a", 1) && !enter("a", 1) && enter("a", 2) && !enter("a", 3), "two at once");
-        assert!(enter("b", 4));
-        assert!(lanes.enter(Kind::Mail, "", &at(5)));
-        assert!(lanes.leave(Kind::Webhook, "a", &at(1), Some(false)), "that is news");
-        assert!(!lanes.enter(Kind::Webhook, "a", &at(3)), "it is left alone");
-        assert!(lanes.enter(Kind::Webhook, "b", &at(6)));
-        assert!(!lanes.leave(Kind::Webhook, "a", &at(2), Some(true)));
-        assert!(lanes.enter(Kind::Webhook, "a", &at(3)), "it is there");
+    /// Offers a backlog, and returns how many more of its messages get a connection.
+    fn fill(lanes: &mut Lanes, queue: &Queue) -> usize {
+        (0..50).filter(|number| lanes.enter(queue, Priority::Urgent, &message(queue, *number))).count()
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_destination_that_is_down_delays_no_other_server_or_realm() {
+        let (mut lanes, down) = (Lanes::new(32), webhooks("cms", "a"));
+        assert_eq!(fill(&mut lanes, &down), 2);
+        assert!(lanes.leave(&down, &message(&down, 0), Some(false)));
+        let queues = [down.clone(), webhooks("cms", "b"), webhooks("atlas", "a"), emails("cms")];
+        assert_eq!(queues.map(|queue| fill(&mut lanes, &queue)), [0, 2, 2, 4]);
+        assert!(!lanes.leave(&down, &message(&down, 1), Some(true)));
+        assert_eq!(fill(&mut lanes, &down), 2, "a success ends the backoff");
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn an_attempt_that_sent_nothing_does_not_end_the_backoff() {
+        let (mut lanes, down) = (Lanes::new(32), webhooks("cms", "a"));
+        fill(&mut lanes, &down);
+        assert!(lanes.leave(&down, &message(&down, 0), Some(false)) && !lanes.leave(&down, &message(&down, 1), None));
+        assert!(fill(&mut lanes, &down) == 0 && lanes.is_empty());
+        advance(MIN_BACKOFF).await;
+        assert_eq!(fill(&mut lanes, &down), 2);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn stalled_emails_make_way_and_leave_connections_to_other_realms() {
+        let (mut lanes, mut begun) = (Lanes::new(32), Vec::new());
+        for realm in ["cms", "cms", "cms", "atlas"] {
+            begun.push(fill(&mut lanes, &emails(realm)));
+            (0..50).for_each(|number| lanes.reached_mail_server(&message(&emails(realm), number)));
+            advance(STALLED_AFTER).await;
+        }
+        assert_eq!(begun, [4, 4, 0, 4]);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_silent_mail_server_gets_no_additional_connections_and_one_step_of_backoff() {
+        let (mut lanes, queue) = (Lanes::new(32), emails("cms"));
+        for begun in [4, 0] {
+            assert_eq!(fill(&mut lanes, &queue), begun);
+            advance(STALLED_AFTER).await;
+        }
+        assert_eq!((0..4).filter(|number| lanes.leave(&queue, &message(&queue, *number), Some(false))).count(), 1);
+        advance(MIN_BACKOFF).await;
+        assert_eq!(fill(&mut lanes, &queue), 4);
+    }
+
+    #[tokio::test(start_paused = true)]
+    async fn a_mail_server_that_limits_connections_is_not_reported_as_down() {
+        let (mut lanes, queue) = (Lanes::new(32), emails("cms"));
+        fill(&mut lanes, &queue);
+        lanes.reached_mail_server(&message(&queue, 0));
+        assert!(!lanes.leave(&queue, &message(&queue, 3), Some(false)));
+        assert_eq!(fill(&mut lanes, &queue), 0, "the backoff applies");
+        lanes.reached_mail_server(&message(&queue, 1));
+        assert_eq!(fill(&mut lanes, &queue), 1);
     }
 }

@@ -6,6 +6,7 @@
 mod attempt;
 mod lanes;
 mod metrics;
+mod pool;
 mod post;
 mod rotation;
 
@@ -18,7 +19,7 @@ use woad_identity::outbox::{self, Kind, LimitChange, MessageKey, Priority, Turns
 use super::{Job, Work};
 use rotation::QueueRotation;
 
-pub use lanes::MAILS_AT_ONCE;
+pub use lanes::{MAIL_CONNECTIONS, MAILS_AT_ONCE, WEBHOOKS_PER_QUEUE};
 pub use metrics::OutboxMetrics;
 pub use post::Post;
 
@@ -29,6 +30,7 @@ const COUNT: Duration = Duration::from_secs(5);
 #[derive(Default)]
 pub(super) struct Outbox {
     counted: Option<Instant>,
+    settled: Option<Instant>,
     rotation: QueueRotation,
 }
 
@@ -54,9 +56,14 @@ impl Job for Outbox {
 impl Outbox {
     async fn look(&mut self, work: &Work) -> Result<(), StoreError> {
         let (own, request) = (work.post.sender(work.node), work.request());
-        let found = work
-            .store()
-            .view(&request, Freshness::Local, |view| Ok((outbox::turns(view)?, outbox::interrupted(view, &own)?)));
+        // A look follows each attempt, and finding the interrupted ones reads all that are in progress.
+        let settles = self.settled.is_none_or(|settled| settled.elapsed() >= Self::EVERY);
+        if settles {
+            self.settled = Some(Instant::now());
+        }
+        let found = work.store().view(&request, Freshness::Local, |view| {
+            Ok((outbox::turns(view)?, if settles { outbox::interrupted(view, &own)? } else { Vec::new() }))
+        });
         let (Turns { due, over }, interrupted) = found.await?.answer;
         settle(work, &interrupted).await?;
         for at in over {

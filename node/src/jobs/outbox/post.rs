@@ -5,17 +5,21 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use parking_lot::Mutex;
 use raft_store_core::Stored;
-use tokio::sync::Notify;
+use tokio::sync::{Notify, Semaphore};
 use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 use tokio_util::task::TaskTracker;
-use woad_identity::outbox::{self, Outcome, Sender};
-use woad_outgoing::{MailServer, Outgoing};
+use woad_identity::outbox::{self, MessageKey, Outcome, Queue, Sender};
+use woad_outgoing::{MailServer, Outgoing, Purpose};
 
 use super::attempt::Attempt;
 use super::lanes::Lanes;
 use crate::jobs::Work;
 use crate::jobs::fence::Egress;
+
+/// Reads and transactions that all attempts make at once. Hundreds of attempts can begin or time out together, and must not fill the
+/// store's queue, which sign-ins share.
+const STORE_CALLS: usize = 16;
 
 /// See the module. There is one for all the times that a node leads.
 pub struct Post {
@@ -23,6 +27,7 @@ pub struct Post {
     /// Differs from that of the node's earlier processes.
     process: u64,
     lanes: Mutex<Lanes>,
+    store_calls: Semaphore,
     /// An attempt has ended.
     ended: Notify,
     attempts: TaskTracker,
@@ -35,10 +40,12 @@ impl Post {
     #[must_use]
     pub fn new(mail: Option<MailServer>, outgoing: Arc<Outgoing>) -> Self {
         let started = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+        let lanes = Mutex::new(Lanes::new(outgoing.limits(Purpose::Webhooks).connections));
         Self {
             egress: Egress::new(mail, outgoing),
             process: u64::try_from(started.as_nanos()).unwrap_or_default(),
-            lanes: Mutex::default(),
+            lanes,
+            store_calls: Semaphore::new(STORE_CALLS),
             ended: Notify::new(),
             attempts: TaskTracker::new(),
             stop: CancellationToken::new(),
@@ -51,22 +58,21 @@ impl Post {
 
     /// Begins to send a message, if there is a place on the way to its receiver. Returns whether it has begun.
     pub(super) fn begin(self: &Arc<Self>, work: &Work, message: Stored<outbox::Outbox>) -> bool {
-        let Ok(kind) = message.row.kind() else { return false };
-        let host = message.row.host().to_owned();
-        if self.stop.is_cancelled() || !self.lanes.lock().enter(kind, &host, &message.key) {
+        let Ok(queue) = Queue::of(&message.key, &message.row) else { return false };
+        if self.stop.is_cancelled() || !self.lanes.lock().enter(&queue, message.row.priority(), &message.key) {
             return false;
         }
-        let (post, work) = (Arc::clone(self), work.clone());
+        let (post, work, kind) = (Arc::clone(self), work.clone(), queue.kind);
         self.attempts.spawn(async move {
             let outcome = Attempt { post: &post, work: &work, at: &message.key, kind }.run().await;
             work.metrics.outbox.attempt(kind, &outcome);
             let why = if let Outcome::Unreachable(why) = &outcome { Some(why) } else { None };
             let reached = (!matches!(outcome, Outcome::NotTried)).then_some(why.is_none());
-            let is_news = post.lanes.lock().leave(kind, &host, &message.key, reached);
+            let is_news = post.lanes.lock().leave(&queue, &message.key, reached);
             if let Some(why) = why.filter(|_| is_news) {
                 tracing::warn!(
                     kind = kind.name(),
-                    host,
+                    host = queue.destination,
                     reason = why,
                     "a receiver of messages can't be reached; they wait"
                 );
@@ -74,6 +80,17 @@ impl Post {
             post.ended.notify_one();
         });
         true
+    }
+
+    /// Makes one of the [`STORE_CALLS`].
+    pub(super) async fn throttled<A>(&self, call: impl Future<Output = A>) -> A {
+        // The semaphore is never closed.
+        let _permit = self.store_calls.acquire().await;
+        call.await
+    }
+
+    pub(super) fn reached_mail_server(&self, message: &MessageKey) {
+        self.lanes.lock().reached_mail_server(message);
     }
 
     pub(super) fn is_idle(&self) -> bool {

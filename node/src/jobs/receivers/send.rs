@@ -5,7 +5,7 @@ use std::time::Duration;
 use axum::http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
 use axum::http::{HeaderMap, HeaderValue, Method};
 use woad_authorisation::event::Target;
-use woad_outgoing::{Answer, Call, FetchError, Purpose, Trust};
+use woad_outgoing::{Answer, Call, FetchError, Purpose, Requester, Trust};
 
 use crate::jobs::Work;
 
@@ -59,7 +59,8 @@ pub(super) async fn send(
     body: String,
 ) -> Result<Answer, SendError> {
     let call = Call { method, url, headers, body: body.into(), longest: LONGEST, trust: Trust::default() };
-    work.call_if_current(Purpose::Receivers, call, |view| target.is_current(view)).await.map_err(|error| match error {
+    let by = Requester { purpose: Purpose::Receivers, realm: Some(target.realm_id()) };
+    work.call_if_current(by, call, |view| target.is_current(view)).await.map_err(|error| match error {
         FetchError::Cancelled => SendError::Fenced,
         error => error.to_string().into(),
     })

@@ -1,0 +1,86 @@
+//! Shares a limited number of connections, so that attempts that hang leave some for other realms and priorities.
+
+use std::collections::BTreeMap;
+
+use woad_identity::outbox::Priority;
+
+/// Attempts that share one allowance.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct TrafficClass {
+    pub(super) realm: String,
+    pub(super) priority: Priority,
+    /// Whether the last attempt could not reach the destination.
+    pub(super) is_retry: bool,
+}
+
+/// A class gets another connection only while it has fewer than are free, so it leaves half of those that it finds, rounded down. The last
+/// quarter is reserved for urgent messages to destinations that are not known to be down.
+pub(super) struct ConnectionPool {
+    limit: usize,
+    in_use: usize,
+    by_class: BTreeMap<TrafficClass, usize>,
+}
+
+impl ConnectionPool {
+    pub(super) const fn new(limit: usize) -> Self {
+        Self { limit, in_use: 0, by_class: BTreeMap::new() }
+    }
+
+    /// Takes a connection, if the class may have another one.
+    pub(super) fn acquire(&mut self, class: &TrafficClass) -> bool {
+        let reserved = if class.is_retry || class.priority > Priority::Urgent { self.limit / 4 } else { 0 };
+        let free = self.limit.saturating_sub(self.in_use + reserved);
+        if self.by_class.get(class).copied().unwrap_or_default() >= free {
+            return false;
+        }
+        *self.by_class.entry(class.clone()).or_default() += 1;
+        self.in_use += 1;
+        true
+    }
+
+    pub(super) fn release(&mut self, class: TrafficClass) {
+        let Some(count) = self.by_class.remove(&class) else { return };
+        self.in_use -= 1;
+        if count > 1 {
+            self.by_class.insert(class, count - 1);
+        }
+    }
+
+    pub(super) const fn is_idle(&self) -> bool {
+        self.in_use == 0
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn class(realm: u8, priority: Priority, is_retry: bool) -> TrafficClass {
+        TrafficClass { realm: realm.to_string(), priority, is_retry }
+    }
+
+    fn take_all(pool: &mut ConnectionPool, class: &TrafficClass) -> usize {
+        (0..100).filter(|_| pool.acquire(class)).count()
+    }
+
+    #[test]
+    fn each_realm_leaves_half_of_the_free_connections() {
+        let (mut pool, classes) =
+            (ConnectionPool::new(16), [1, 2, 3].map(|realm| class(realm, Priority::Urgent, false)));
+        let taken = classes.each_ref().map(|class| take_all(&mut pool, class));
+        assert_eq!(taken, [8, 4, 2]);
+        for (class, count) in classes.iter().zip(taken) {
+            (0..count).for_each(|_| pool.release(class.clone()));
+        }
+        assert!(pool.is_idle() && pool.by_class.is_empty());
+    }
+
+    #[test]
+    fn reminders_and_retries_of_any_number_of_realms_leave_the_reserve() {
+        for (priority, is_retry) in [(Priority::Bulk, false), (Priority::Revocation, true)] {
+            let mut pool = ConnectionPool::new(16);
+            let taken: usize = (0..50).map(|realm| take_all(&mut pool, &class(realm, priority, is_retry))).sum();
+            assert_eq!([taken, take_all(&mut pool, &class(0, Priority::Urgent, false))], [12, 2]);
+        }
+    }
+}
