@@ -115,9 +115,7 @@ pub(super) fn write_plan(
     writeln!(out, "{tokens}")?;
     writeln!(
         out,
-        "Signing keys stay, so tokens of the old cluster are accepted: stop whatever is left of it before you start this one. \
-         If an earlier restore of these backups left neither a backup there nor its data directory here, its access tokens may be \
-         accepted too, even with --end-tokens, until they expire or you replace the signing keys (docs/backup.md)."
+        "Signing keys stay, so tokens of the old cluster are accepted: stop whatever is left of it before you start this one."
     )
 }
 

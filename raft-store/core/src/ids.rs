@@ -17,7 +17,7 @@ macro_rules! number {
 }
 
 number!(
-    /// The log index at which a record was last written. A restored cluster starts its log at incarnation × 2⁴⁴, so
+    /// The log index at which a record was last written. A restored cluster starts its log above incarnation × 2⁴⁴, so
     /// revisions of different lives never meet.
     Revision,
     u64

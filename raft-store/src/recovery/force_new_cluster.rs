@@ -7,7 +7,7 @@ use raft_store_core::{Revision, Timestamp};
 
 use super::new_cluster::{Anew, Founder, NewCluster};
 use super::survey::Held;
-use super::{INCARNATION_BITS, RecoverError, Steps, Survivor, settle};
+use super::{RecoverError, Steps, Survivor, first_index, settle};
 use crate::cluster::leave_only;
 use crate::machine::load_progress;
 use crate::node::Options;
@@ -83,7 +83,7 @@ async fn force_new_cluster(
     let kv = shared.view()?;
     let incarnation = held.incarnation() + 1;
     let founder = Founder { env: &held.env, options: &held.options, sealer: &held.sealer, node: held.node };
-    let mut new = NewCluster::on(founder, &kv, load_progress(&kv)?, incarnation << INCARNATION_BITS);
+    let mut new = NewCluster::on(founder, &kv, load_progress(&kv)?, first_index(incarnation, held.env.wall_ms()));
     adopt(&held.tail, &mut new)?;
     let address = held.options.peer_advertise.clone();
     let next_data_key = keyring::next_number(&new.view()?)?;

@@ -1,7 +1,7 @@
 //! Recovery from a lost quorum (store.md 12): one survivor becomes a cluster of one, under a new cluster id.
 //!
 //! The node must be stopped: the command works on its data folder. Nothing is repaired in place. The survivor's state,
-//! with every entry that its log holds, begins a new log at incarnation × 2⁴⁴, so that revisions of the old and the new
+//! with every entry that its log holds, begins a new log above incarnation × 2⁴⁴, so that revisions of the old and the new
 //! cluster never overlap. Raft's records, the state and the owner change together, by one synced write. Before it the
 //! folder is the old member's, after it the new one's; the files beside the database are then changed to match
 //! (`settle`).
@@ -32,8 +32,20 @@ pub(crate) fn finish_interrupted(options: &Options) -> Result<(), StartError> {
     settle::finish_interrupted(options)
 }
 
-/// Revisions of incarnation n begin at n × 2⁴⁴ (store.md 12).
+/// Revisions of incarnation n lie between n × 2⁴⁴ and (n + 1) × 2⁴⁴.
 pub(crate) const INCARNATION_BITS: u32 = 44;
+
+/// The first log index of a cluster that is restored or recovered at this time. Two attempts that don't know of each other choose the
+/// same incarnation, so the index also grows with the clock, faster than a log does (ADR 0058).
+fn first_index(incarnation: u64, wall_ms: i64) -> u64 {
+    /// 2026-01-01.
+    const EPOCH_MS: u64 = 1_767_225_600_000;
+    const INDEXES_PER_MS: u64 = 4;
+    /// Half of an incarnation remains for its log, whatever the clock says.
+    const MAX_OFFSET: u64 = 1 << (INCARNATION_BITS - 1);
+    let elapsed_ms = u64::try_from(wall_ms).unwrap_or_default().saturating_sub(EPOCH_MS);
+    (incarnation << INCARNATION_BITS) + elapsed_ms.saturating_mul(INDEXES_PER_MS).min(MAX_OFFSET)
+}
 
 /// A change that the domain makes to the new cluster before any request is served. Each step is a transaction of its
 /// own.
@@ -79,5 +91,16 @@ impl From<std::io::Error> for RecoverError {
 impl From<Abort> for RecoverError {
     fn from(error: Abort) -> Self {
         Self::State(error.to_string())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_first_index_grows_with_the_clock_and_stays_in_its_incarnation() {
+        assert_eq!(first_index(1, 1_800_000_001_000) - first_index(1, 1_800_000_000_000), 4_000);
+        assert_eq!([i64::MIN, 0, i64::MAX].map(|wall_ms| first_index(1, wall_ms)), [1 << 44, 1 << 44, 3 << 43]);
     }
 }

@@ -13,7 +13,7 @@ use raft_store_core::{Abort, Level, Timestamp};
 
 use super::new_cluster::{Anew, Founder, NewCluster, state};
 use super::rebuild::{Loading, Rebuild};
-use super::{INCARNATION_BITS, RecoverError, Step, Steps};
+use super::{INCARNATION_BITS, RecoverError, Step, Steps, first_index};
 use crate::cluster::{NodeFiles, all_nodes, leave_only};
 use crate::disk::{DataLock, Of, Sentinel, StateView};
 use crate::env::SharedEnv;
@@ -119,8 +119,8 @@ impl Restoring {
         Ok(restoring)
     }
 
-    /// Notes log indexes of other clusters, which earlier restores of the same backups may have created. A new cluster with the
-    /// same incarnation would accept their tokens as its own. Clusters in the data directory are noted already.
+    /// Notes log indexes of other clusters, which earlier restores of the same backups may have created. A higher incarnation
+    /// rejects their tokens even if a clock is wrong. Clusters in the data directory are noted already.
     pub fn skip_incarnations_of(&mut self, indexes: impl IntoIterator<Item = u64>) {
         self.used_incarnations.extend(indexes.into_iter().map(|index| index >> INCARNATION_BITS));
     }
@@ -178,7 +178,7 @@ impl Restoring {
 
         let sealer = std::sync::Arc::clone(&point.sealer);
         let founder = Founder { env: &self.env, options: &self.options, sealer: &sealer, node };
-        let mut building = Building { founder, point: &mut point, next: incarnation << INCARNATION_BITS };
+        let mut building = Building { founder, point: &mut point, next: first_index(incarnation, self.env.wall_ms()) };
         if building.point.progress.position.level < Level::SUPPORTED {
             building.steps(&[Box::new(|tx| {
                 tx.raise_level(Level::SUPPORTED);

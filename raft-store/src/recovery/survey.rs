@@ -236,7 +236,7 @@ impl Survivor {
         self.others.iter().filter(|voter| voter.applied > Some(own)).max_by_key(|voter| voter.applied)
     }
 
-    /// The first revision of the life that would follow.
+    /// The lower bound of the revisions of the life that would follow.
     #[must_use]
     pub const fn next_life(&self) -> Revision {
         Revision(((self.last_index >> INCARNATION_BITS) + 1) << INCARNATION_BITS)

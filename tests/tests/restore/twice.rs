@@ -20,11 +20,13 @@ async fn tokens_of_an_earlier_restore_of_the_same_backup_are_not_accepted() -> R
     let original = cluster.node(0)?.https.token(&client).await?;
     done(cluster.node(0)?, &["backup", "create", "--to", target]).await?;
 
-    // The second restore knows its predecessor only from the data directory, the third only from a backup.
+    // The second restore knows nothing of its predecessor. The third knows it from the data directory, the fourth from a backup.
     let mut superseded: Vec<String> = Vec::new();
-    for is_disk_lost in [false, false, true] {
+    for (is_disk_lost, is_backed_up, incarnation) in
+        [(false, false, 1), (true, false, 1), (false, false, 2), (true, true, 3)]
+    {
         let node = cluster.node_mut(0)?;
-        if is_disk_lost {
+        if is_backed_up {
             done(node, &["backup", "create", "--to", target]).await?;
         }
         node.terminate().await?;
@@ -37,11 +39,15 @@ async fn tokens_of_an_earlier_restore_of_the_same_backup_are_not_accepted() -> R
         ensure!(said(&restored).contains("woadctl token create join"), "{}", said(&restored));
         node.start(None)?;
         node.ready().await?;
+        ensure!(node.figure("incarnation").await? == incarnation);
         ensure!(node.https.introspect(&client, &original).await?.active() == Some(true));
         for token in &superseded {
             let response = node.https.introspect(&client, token).await?;
             ensure!(response.active() == Some(false), "after restore {}: {}", superseded.len() + 1, response.body);
         }
+        // The token's revision is then above those of the next restore's first entries, unless that starts at a higher index.
+        cluster.client(0, &realm, "later").await?;
+        let node = cluster.node(0)?;
         superseded.push(node.https.token(&client).await?);
     }
     cluster.finish().await

@@ -45,6 +45,7 @@ pub fn begin_life(tx: &mut Tx<'_>, restored: &Restored) -> Result<(), Abort> {
         restored_ms: tx.now().0,
         point_ms: restored.point_time.0,
         backup: restored.backup.clone(),
+        next_revision: tx.revision().0 + 1,
     };
     // Lives that began after the point are lost whole.
     for lost in past + 1..restored.life {

@@ -1,7 +1,7 @@
 //! What counts after a restore, and after several.
 
 use prost::Message;
-use raft_store_core::{Revision, StoreError};
+use raft_store_core::{Read as _, Revision, StoreError};
 
 use super::testing::{begin, begin_with, point, restored};
 use super::*;
@@ -63,6 +63,23 @@ fn each_of_several_restores_ends_what_it_lost() {
 }
 
 #[test]
+fn tokens_of_earlier_restores_that_are_unknown_to_this_one_are_rejected() {
+    const START: u64 = (1 << 44) + 4_000;
+    let old = world();
+    let (original, past) = (old.token("robot"), point(&old));
+    let superseded = [1, 2].map(|life| begin(&past, life).token("robot"));
+    let new = World { store: past.store.fork(Revision(START)), keys: KeyCache::new() };
+    new.commit(|tx| begin_life(tx, &restored(&past, 1)).unwrap());
+    let own = new.token("robot");
+    assert!(new.active(&original) && new.active(&own) && !superseded.iter().any(|token| new.active(token)));
+
+    let record = new.store.look(|view| view.get::<PastLives>(&0)).unwrap().unwrap().row;
+    assert_eq!(lost(0, &record), [past.revision().0 + 1, START - 1], "the revocation list");
+    let restored_again = begin(&point(&new), 2);
+    assert!(restored_again.active(&own) && !restored_again.active(&superseded[0]));
+}
+
+#[test]
 fn a_recovery_keeps_everything() {
     let old = world();
     let token = old.token("robot");
@@ -72,7 +89,7 @@ fn a_recovery_keeps_everything() {
 }
 
 #[test]
-fn only_a_token_of_an_earlier_life_costs_a_read() {
+fn a_restore_adds_one_read_to_the_check_of_a_token() {
     let old = world();
     let token = old.token("robot");
     let new = begin(&point(&old), 1);
@@ -84,7 +101,7 @@ fn only_a_token_of_an_earlier_life_costs_a_read() {
         world.store.reads().keys - before.keys
     };
     let usual = reads(&old, &token);
-    assert_eq!((reads(&new, &fresh), reads(&new, &token)), (usual, usual + 1));
+    assert_eq!((reads(&new, &fresh), reads(&new, &token)), (usual + 1, usual + 1));
 }
 
 #[test]
@@ -127,8 +144,14 @@ fn a_life_must_be_new() {
 
 #[test]
 fn bytes_of_each_record() {
-    let life =
-        PastLife { last_revision: 1, sessions_go_on: true, restored_ms: 2, point_ms: 3, backup: "backup-1".into() };
+    let life = PastLife {
+        last_revision: 1,
+        sessions_go_on: true,
+        restored_ms: 2,
+        point_ms: 3,
+        backup: "backup-1".into(),
+        next_revision: 0,
+    };
     let held = HeldEndDate { end_ms: 1, held_ms: 2, extended_ms: 0 };
     let records = [("past life", life.encode_to_vec()), ("held end date", held.encode_to_vec())];
     let lines = records.iter().fold(String::new(), |text, (name, bytes)| text + &format!("{name}: {}\n", hex(bytes)));

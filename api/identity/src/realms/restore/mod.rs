@@ -111,5 +111,5 @@ pub use summary::{Line, Summary, summary};
 pub use withdrawal::{AuthorError, Object, Withdrawal, Withdrawals};
 
 pub(crate) use end_dates::{held_end_dates, purge as purge_held};
-pub(crate) use past_life::{began, counts, is_of_past_life, session_counts};
+pub(crate) use past_life::{began, counts, is_of_other_restore, is_of_past_life, session_counts};
 pub(crate) use role_ends::held_role_ends;

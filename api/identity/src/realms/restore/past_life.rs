@@ -4,7 +4,7 @@ use raft_store_core::{Abort, Level, Read, Revision, Table, TableId, Timestamp};
 
 use crate::tables;
 
-/// Revisions of life n begin at n × 2⁴⁴.
+/// Revisions of life n lie between n × 2⁴⁴ and (n + 1) × 2⁴⁴.
 const LIFE_BITS: u32 = 44;
 
 /// The life of the cluster in which a revision was made: its incarnation.
@@ -13,9 +13,9 @@ pub const fn life_of(revision: Revision) -> u64 {
     revision.0 >> LIFE_BITS
 }
 
-/// The first and the last revision of a past life that were not taken over.
+/// The first and the last revision between a past life and the next one that were not taken over.
 pub(crate) fn lost(life: u64, past: &PastLife) -> [u64; 2] {
-    [(past.last_revision + 1).max(life << LIFE_BITS), ((life + 1) << LIFE_BITS) - 1]
+    [(past.last_revision + 1).max(life << LIFE_BITS), ((life + 1) << LIFE_BITS).max(past.next_revision) - 1]
 }
 
 /// The record of a life of the cluster that ended by a restore.
@@ -36,6 +36,9 @@ pub struct PastLife {
     /// The backup that the state came from.
     #[prost(string, tag = "5")]
     pub backup: String,
+    /// The restored cluster's tokens have this revision or a higher one. Zero: release 0.3 or earlier restored it.
+    #[prost(uint64, tag = "6")]
+    pub next_revision: u64,
 }
 
 /// Past lives by incarnation. Of a life without a record everything counts: `woad recover` takes over the whole log.
@@ -73,7 +76,18 @@ pub(crate) fn counts(read: &impl Read, issued: Revision) -> Result<bool, Abort> 
     Ok(past(read, issued)?.is_none_or(|past| issued.0 <= past.last_revision))
 }
 
-/// The same for a browser session.
+/// Whether a revision is of a cluster that an earlier restore of the same backups created (ADR 0058). Only a signed token can bring
+/// such a revision here. Reads nothing for a revision of the first life.
+pub(crate) fn is_of_other_restore(read: &impl Read, issued: Revision) -> Result<bool, Abort> {
+    let life = life_of(issued);
+    if life > life_of(read.revision()) {
+        return Ok(true);
+    }
+    let Some(previous) = life.checked_sub(1).filter(|_| read.level() >= PastLives::SINCE) else { return Ok(false) };
+    Ok(read.get::<PastLives>(&previous)?.is_some_and(|past| issued.0 < past.row.next_revision))
+}
+
+/// Like [`counts`], for a browser session.
 pub(crate) fn session_counts(read: &impl Read, born: Revision) -> Result<bool, Abort> {
     Ok(past(read, born)?.is_none_or(|past| past.sessions_go_on && born.0 <= past.last_revision))
 }

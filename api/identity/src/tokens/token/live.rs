@@ -87,7 +87,7 @@ pub fn live(read: &impl Read, realm: &RealmId, token: &VerifiedToken) -> Result<
     if claims.nbf.is_some_and(|nbf| now < nbf) {
         return Ok(Err(Inactive::NotYet));
     }
-    if !restore::counts(read, token.jti.revision)? {
+    if !restore::counts(read, token.jti.revision)? || restore::is_of_other_restore(read, token.jti.revision)? {
         return Ok(Err(Inactive::NotRestored));
     }
     let ended = |marker: Option<Revision>| marker.is_some_and(|at| token.jti.revision < at);
