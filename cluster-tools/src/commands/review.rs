@@ -121,9 +121,9 @@ impl ConfirmedArgs {
 fn held_notes(answer: &Value) -> String {
     let held = list(answer, "reviews").iter().filter(|review| cell(review, "state") == "held");
     let note = |review: &Value| {
-        let (id, count) = (cell(review, "id"), cell(review, "held"));
+        let (id, count, users) = (cell(review, "id"), cell(review, "held"), cell(review, "held_users"));
         format!(
-            "campaign {id} would withdraw {count} unanswered (a group's role from all its members): \
+            "campaign {id} is held (unanswered entries: {count}, users affected: {users}): \
              woadctl review approve, extend or cancel\n"
         )
     };

@@ -119,6 +119,8 @@ pub struct ReviewView {
     pub withdraw_unanswered: bool,
     /// How many unanswered items a held campaign would withdraw; zero in any other state.
     pub held: u64,
+    /// How many users would lose a role or a membership by that, counted when it was held; zero in any other state.
+    pub held_users: u64,
     /// Whether a restore may have lost answers. Such a campaign is held at its end if anything is unanswered.
     pub restored: bool,
     /// Whether the caller may answer.
@@ -155,6 +157,7 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Done<Vec<Revie
             answers: state == "open" && find::has(view, realm, caller, answering(&row))?,
             can_control: can_control && state != "closed" && state != "cancelled",
             held: row.held,
+            held_users: if row.held == 0 { 0 } else { row.held_users },
             restored: row.restored,
             group: group.transpose()?,
             name: row.name,

@@ -7,6 +7,7 @@
 mod answer;
 mod campaign;
 mod control;
+mod unanswered;
 mod upkeep;
 
 #[cfg(test)]

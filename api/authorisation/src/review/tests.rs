@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
+use Holder::Person;
 use raft_store_core::apply::Position;
 use raft_store_core::memory::PlainSealer;
 use raft_store_core::{Batch, Kv as _, Level, Timestamp, Tx, View};
 use woad_identity::review::ReviewItems;
-use woad_identity::role::Holder::Person;
+use woad_identity::role::Holder;
 use woad_identity::{Caller, UserId, domain, group};
 
 use super::*;
@@ -132,12 +133,36 @@ fn one_unanswered_role_of_a_group_with_more_than_ten_members_holds_a_campaign() 
             world.join(member, group);
         }
         world.define("wiki/editor", &[]);
-        world.give("wiki/editor", woad_identity::role::Holder::Group(group));
+        world.give("wiki/editor", Holder::Group(group));
         world.campaign(Some("wiki"), None);
         world.upkeep();
         world.end_of_the_hour();
         assert_eq!(world.state(), state);
     }
+}
+
+#[test]
+fn a_held_campaign_counts_each_affected_user_once() {
+    let world = World::new();
+    // More members than one step reads.
+    let (groups, members) = ([world.group(1, "cms", None), world.group(2, "atlas", None)], world.crowd(201));
+    for member in &members {
+        world.join(*member, groups[0]);
+    }
+    for member in [members[0], BEN] {
+        world.join(member, groups[1]);
+    }
+    world.define("wiki/editor", &[]);
+    for holder in [groups.map(Holder::Group), [members[0], MIRA].map(Holder::Person)].concat() {
+        world.give("wiki/editor", holder);
+    }
+    world.campaign(Some("wiki"), None);
+    world.upkeep();
+    world.end_of_the_hour();
+    let users = || world.look(|view| list(view, &vo(), &root())).unwrap()[0].held_users;
+    assert_eq!((world.state(), users()), (("held", 4), 203));
+    world.run(|tx| cancel(tx, &vo(), 1, &root())).unwrap();
+    assert_eq!(users(), 0);
 }
 
 #[test]

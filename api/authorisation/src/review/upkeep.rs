@@ -2,7 +2,6 @@
 
 use raft_store_core::{Abort, Evaluated, Level, Read as _, Stored, Tx, TxDecision, View};
 use serde_json::{Value, json};
-use woad_enrolment::lifecycle::Tally;
 use woad_identity::app_role::{Assignments, Catalogues, RoleName};
 use woad_identity::review::{Review, ReviewItem, ReviewItems, Reviews};
 use woad_identity::role::Holder;
@@ -11,6 +10,7 @@ use woad_identity::{Caller, RealmId, domain, realm};
 
 use super::answer::{WITHDRAWN, note, withdraw};
 use super::campaign::{KEPT_MS, group_of};
+use super::unanswered::UnansweredCount;
 
 /// Records that one step looks at.
 const STEP: usize = 200;
@@ -32,32 +32,10 @@ enum Phase {
     Collect(Cursor),
     /// Counting the unanswered items, after the end.
     Count(Cursor, UnansweredCount),
-    /// Withdrawing them.
+    /// Counting the members of the groups among them.
+    CountMembers(UnansweredCount),
+    /// Withdrawing the unanswered items.
     Withdraw(Option<Cursor>),
-}
-
-/// The items of a campaign that nobody has answered.
-#[derive(Clone, Copy, Debug, Default)]
-struct UnansweredCount {
-    items: Tally,
-    /// The members of the groups among them, counted only until they are too many. A group's role is one item, however many users
-    /// would lose it.
-    group_members: usize,
-}
-
-impl UnansweredCount {
-    fn add(&mut self, view: &View<'_>, item: &Stored<ReviewItems>) -> Result<(), Abort> {
-        let is_unanswered = item.row.answer.is_empty();
-        self.items.add(Tally { all: 1, hit: usize::from(is_unanswered) });
-        if let (Holder::Group(group), true) = (item.key.2, is_unanswered && !self.has_too_many_members()) {
-            self.group_members += domain::group::members(view, &item.key.0, group, None, STEP)?.len();
-        }
-        Ok(())
-    }
-
-    const fn has_too_many_members(self) -> bool {
-        Tally { all: self.group_members, hit: self.group_members }.is_too_many()
-    }
 }
 
 /// The campaigns of all realms that need the job or an administrator.
@@ -132,19 +110,17 @@ fn cursor(item: &Stored<ReviewItems>) -> Cursor {
     (item.key.2, item.key.3.clone())
 }
 
-/// Counts the next items of a campaign that has ended, and after the last one decides whether it is held. The items of an extended
-/// campaign get the retention time of its new end.
+/// Counts the next items of a campaign that has ended. The items of an extended campaign get the retention time of its new end.
 fn count(
     tx: &mut Tx<'_>,
-    review: Stored<Reviews>,
+    review: &Stored<Reviews>,
     (after, mut unanswered): (Option<&Cursor>, UnansweredCount),
-    caller: &Caller,
 ) -> Result<Option<Phase>, Abort> {
-    let (page, kept_until_ms) = (items(tx, &review, after)?, review.row.ends_ms + KEPT_MS);
+    let (page, kept_until_ms) = (items(tx, review, after)?, review.row.ends_ms + KEPT_MS);
     for item in &page {
-        unanswered.add(Evaluated::of(tx).before(), item)?;
+        unanswered.add(item);
     }
-    // None of the writes here can fail with `Taken`: the tables have no unique index.
+    // Cannot fail with `Taken`: the table has no unique index.
     for item in page.iter().filter(|item| item.row.kept_until_ms < kept_until_ms) {
         if let Some(Stored { key, row, .. }) = tx.get::<ReviewItems>(&item.key)? {
             let _ = tx.put::<ReviewItems>(key, ReviewItem { kept_until_ms, ..row })?;
@@ -153,16 +129,31 @@ fn count(
     if let Some(last) = page.last().filter(|_| page.len() == STEP) {
         return Ok(Some(Phase::Count(cursor(last), unanswered)));
     }
-    let Stored { key, row, .. } = review;
-    let tally = unanswered.items;
-    let needs_approval = tally.is_too_many() || unanswered.has_too_many_members() || (row.restored && tally.hit != 0);
     // Below this level a node of the earlier release may lead next, and would ignore the hold.
-    if !(needs_approval && withdraws(&row) && !row.approved && tx.level() >= Level::RELEASE_0_4) {
+    let can_be_held = withdraws(&review.row) && !review.row.approved && tx.level() >= Level::RELEASE_0_4;
+    Ok(Some(if can_be_held { Phase::CountMembers(unanswered) } else { Phase::Withdraw(None) }))
+}
+
+/// Counts the next members of the groups whose roles are unanswered, and after the last one decides whether the campaign is held.
+fn count_members(
+    tx: &mut Tx<'_>,
+    Stored { key, row, .. }: Stored<Reviews>,
+    mut unanswered: UnansweredCount,
+    caller: &Caller,
+) -> Result<Option<Phase>, Abort> {
+    if !unanswered.read_members(Evaluated::of(tx).before(), &key.0, STEP)? {
+        return Ok(Some(Phase::CountMembers(unanswered)));
+    }
+    let (held, held_users) = (unanswered.items.hit as u64, unanswered.users() as u64);
+    let needs_approval = unanswered.is_too_many() || (row.restored && held != 0);
+    if row.approved || !needs_approval {
         return Ok(Some(Phase::Withdraw(None)));
     }
-    let changes = json!({ "unanswered": tally.hit, "items": tally.all, "restored": row.restored });
+    let changes =
+        json!({ "unanswered": held, "users": held_users, "items": unanswered.items.all, "restored": row.restored });
     domain::record(tx, &domain::proven(&key.0, caller), "review.hold", &key.1.to_string(), changes)?;
-    let _ = tx.put::<Reviews>(key, Review { held: tally.hit as u64, kept_until_ms, ..row })?;
+    // Cannot fail with `Taken`: the table has no unique index.
+    let _ = tx.put::<Reviews>(key, Review { held, held_users, kept_until_ms: row.ends_ms + KEPT_MS, ..row })?;
     Ok(None)
 }
 
@@ -215,8 +206,9 @@ pub fn step(
     let phase = before.filter(|before| before.ends_ms == ends_ms).map(|before| &before.phase);
     let next = match (ends_ms <= tx.now().0, phase) {
         (true, Some(Phase::Withdraw(after))) => close(tx, review, after.as_ref(), caller)?,
-        (true, Some(Phase::Count(after, unanswered))) => count(tx, review, (Some(after), *unanswered), caller)?,
-        (true, _) => count(tx, review, (None, UnansweredCount::default()), caller)?,
+        (true, Some(Phase::Count(after, unanswered))) => count(tx, &review, (Some(after), unanswered.clone()))?,
+        (true, Some(Phase::CountMembers(unanswered))) => count_members(tx, review, unanswered.clone(), caller)?,
+        (true, _) => count(tx, &review, (None, UnansweredCount::default()))?,
         (false, _) if review.row.opened_ms != 0 => None,
         (false, Some(Phase::Collect(after))) => collect(tx, review, Some(after))?.map(Phase::Collect),
         (false, _) => collect(tx, review, None)?.map(Phase::Collect),

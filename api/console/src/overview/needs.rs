@@ -86,7 +86,7 @@ pub(super) fn affairs(view: &View<'_>, visitor: &Visitor) -> Result<Vec<Need>, A
     };
     for review in reviews.iter().filter(|review| review.held != 0) {
         let words = lang.with("reviews-needs-you", "name", review.name.as_str());
-        let detail = lang.with("reviews-held-count", "count", review.held);
+        let detail = lang.format("reviews-held-count", &crate::reports::held_counts(review));
         needs.push(Need::new(words, detail, &format!("/reviews?name={}", review.id), lang.text("overview-decide")));
     }
     if outbox::is_mail_stuck(view)? {

@@ -9,6 +9,8 @@ mod tests;
 
 use woad_http::{Route, Services};
 
+pub(crate) use reviews::held_counts;
+
 pub(crate) fn routes() -> Vec<Route<Services>> {
     vec![
         Route::get("/reports", one::index),

@@ -1,6 +1,7 @@
 //! `/reviews`: the campaigns that the visitor may see; with `name`, one with each of its accesses.
 
 use axum::response::Response;
+use fluent_bundle::FluentArgs;
 use serde_json::Value;
 use woad_authorisation::review::{self, NewReview, ReviewView};
 use woad_frame::error::PageError;
@@ -68,11 +69,16 @@ fn of_all(visitor: &Visitor, all: &[ReviewView], manages: bool) -> Panel {
     Panel { title: lang.text("reviews-title"), notes: vec![lang.text("reviews-intro")], parts, ..Panel::default() }
 }
 
+/// The arguments of the messages about a held campaign.
+pub(crate) fn held_counts(review: &ReviewView) -> FluentArgs<'static> {
+    FluentArgs::from_iter([("count", review.held), ("users", review.held_users)])
+}
+
 /// Why a campaign is held or will be, and the forms by which an administrator approves, extends or cancels it.
 fn controls(visitor: &Visitor, one: &ReviewView) -> Vec<Part> {
     let (lang, id, mut parts) = (visitor.lang(), one.id.to_string(), Vec::new());
     if one.held != 0 {
-        parts.push(Part::Warning(lang.with("reviews-held-count", "count", one.held)));
+        parts.push(Part::Warning(lang.format("reviews-held-count", &held_counts(one))));
     }
     if one.restored && matches!(one.state, "open" | "held") {
         parts.push(Part::Warning(lang.text("reviews-restored")));
@@ -188,7 +194,7 @@ async fn conclude(visitor: &Visitor, number: u64, approves: bool) -> Result<Resp
         let one = all.unwrap_or_default().into_iter().find(|one| one.id == number);
         let one = one.ok_or_else(|| visitor.visit.fail(PageFault::NotFound))?;
         let (title, effect) = if approves {
-            (lang.text("reviews-approve"), lang.with("reviews-approve-words", "count", one.held))
+            (lang.text("reviews-approve"), lang.format("reviews-approve-words", &held_counts(&one)))
         } else {
             (lang.text("reviews-cancel"), lang.text("reviews-cancel-words"))
         };

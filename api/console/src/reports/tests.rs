@@ -102,10 +102,15 @@ fn hold_two_reviews(world: &World) {
     for number in [1, 2] {
         world.commit(|tx| assert_eq!(review::create(tx, &vo(), &new, &by).unwrap(), number));
     }
-    // The first step makes the list, and the second one counts the answers.
+    // The first run makes the list, and the second one counts the answers.
     for _ in 0..2 {
         for number in [1, 2] {
-            world.memory.run(|tx| review::step(tx, &(vo(), number), None, &by)).unwrap();
+            let mut progress = None;
+            while let Some(next) =
+                world.memory.run(|tx| review::step(tx, &(vo(), number), progress.as_ref(), &by)).unwrap()
+            {
+                progress = Some(next);
+            }
         }
         world.pass(Duration::from_secs(1));
     }
@@ -118,7 +123,7 @@ async fn a_held_review_is_on_the_dashboard_and_is_approved_extended_or_cancelled
     let ada = world.browser("ada");
     assert!(ada.get("/overview").await.says("/reviews?name=1"));
     let page = ada.get("/reviews?name=1").await;
-    assert!(page.says("Unanswered entries: 12"), "{}", page.text);
+    assert!(page.says("Unanswered entries: 12. Users affected: 12."), "{}", page.text);
     assert_eq!(woad_test_realm::controls::unclear(&page.text), Vec::<String>::new());
     let send = async |fields: &[(&str, &str)]| ada.answer("/reviews", &page, fields).await;
 

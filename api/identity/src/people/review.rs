@@ -49,6 +49,9 @@ pub struct Review {
     /// Whether an administrator has approved revoking the unanswered items.
     #[prost(bool, tag = "13")]
     pub approved: bool,
+    /// How many users the unanswered items affected when the campaign was last held.
+    #[prost(uint64, tag = "14")]
+    pub held_users: u64,
 }
 
 /// Campaigns by realm and number.

@@ -1,0 +1,84 @@
+//! Counts what a campaign would revoke at its end: the unanswered items, and the users who would lose access.
+
+use std::collections::BTreeSet;
+
+use raft_store_core::{Abort, Stored, View};
+use woad_enrolment::lifecycle::Tally;
+use woad_identity::review::ReviewItems;
+use woad_identity::role::Holder;
+use woad_identity::{GroupId, RealmId, UserId, domain};
+
+/// A count in progress. It takes all items in key order, and then reads the members of the groups among them.
+#[derive(Clone, Debug, Default)]
+pub(super) struct UnansweredCount {
+    pub(super) items: Tally,
+    /// The users who have items of their own, and how many of them have an unanswered one.
+    holders: Tally,
+    last_holder: Option<UserId>,
+    /// The groups with an unanswered item whose members are still to be read.
+    groups: BTreeSet<GroupId>,
+    /// The last member that was read of the first of these groups.
+    last_member: Option<UserId>,
+    group_members: usize,
+    users: BTreeSet<UserId>,
+}
+
+impl UnansweredCount {
+    pub(super) fn add(&mut self, item: &Stored<ReviewItems>) {
+        let is_unanswered = item.row.answer.is_empty();
+        self.items.add(Tally { all: 1, hit: usize::from(is_unanswered) });
+        match item.key.2 {
+            Holder::Person(user) => self.holders.add(Tally {
+                all: usize::from(self.last_holder.replace(user) != Some(user)),
+                hit: usize::from(is_unanswered && self.users.insert(user)),
+            }),
+            Holder::Group(group) => self.groups.extend(is_unanswered.then_some(group)),
+        }
+    }
+
+    /// Reads up to `limit` more members of one group. Returns whether the count is complete.
+    pub(super) fn read_members(&mut self, view: &View<'_>, realm: &RealmId, limit: usize) -> Result<bool, Abort> {
+        let Some(group) = self.groups.first() else { return Ok(true) };
+        let page = domain::group::members(view, realm, *group, self.last_member, limit)?;
+        self.group_members += page.len();
+        self.users.extend(page.iter().map(|membership| membership.key.1));
+        self.last_member = page.last().filter(|_| page.len() == limit).map(|membership| membership.key.1);
+        if self.last_member.is_none() {
+            self.groups.pop_first();
+        }
+        Ok(self.groups.is_empty())
+    }
+
+    /// The number of users who would lose a role or a membership.
+    pub(super) fn users(&self) -> usize {
+        self.users.len()
+    }
+
+    /// Whether an administrator has to approve.
+    pub(super) const fn is_too_many(&self) -> bool {
+        let members = Tally { all: self.group_members, hit: self.group_members };
+        self.items.is_too_many() || self.holders.is_too_many() || members.is_too_many()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use woad_identity::review::ReviewItem;
+
+    use super::*;
+    use crate::testing::vo;
+
+    #[test]
+    fn few_unanswered_items_are_too_many_if_they_affect_many_users() {
+        for (users, is_too_many) in [(10, false), (11, true)] {
+            let mut count = UnansweredCount::default();
+            for (user, role) in (0..users).flat_map(|user| (0..30).map(move |role| (user, role))) {
+                let key = (vo(), 1, Holder::Person(UserId([user; 16])), role.to_string());
+                let answer = if role == 0 { "" } else { "confirmed" }.to_owned();
+                count.add(&Stored::<ReviewItems>::uncommitted(key, ReviewItem { answer, ..ReviewItem::default() }));
+            }
+            assert!(!count.items.is_too_many());
+            assert_eq!((count.users(), count.is_too_many()), (usize::from(users), is_too_many));
+        }
+    }
+}
