@@ -395,6 +395,22 @@ async fn a_user_with_a_role_stays_no_longer_than_the_last_state_allowed() {
 }
 
 #[tokio::test]
+async fn a_repeated_removal_of_a_deleted_user_is_not_listed_as_reverted() {
+    let past = World::with_realm().await;
+    past.run(r#"POST /users {"user_name":"ann"}"#).await;
+    for group in ["desk", "choir"] {
+        past.run(&format!("POST /groups {{\"full_name\":\"{group}\"}}\nPUT /groups/name:{group}/members/name:ann"))
+            .await;
+    }
+    past.run(r#"POST /roles {"role":"auditor","group":"desk"}"#).await;
+    let last = past.fork(None).await;
+    last.run("DELETE /groups/name:desk/members/name:ann\nDELETE /groups/name:choir/members/name:ann").await;
+    last.run("DELETE /users/name:ann").await;
+    let reverted = json!(past.restore(&last, true).await.reverted().await).to_string();
+    assert!(reverted.contains("removed from choir") && !reverted.contains("desk"), "{reverted}");
+}
+
+#[tokio::test]
 async fn a_denial_that_was_brought_forward_is_listed() {
     let past = restore_point().await;
     past.run("PUT /groups/name:banned/members/name:bob {\"starts_ms\":1900000000000}").await;

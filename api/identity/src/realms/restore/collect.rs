@@ -135,11 +135,15 @@ impl<'a> Collector<'a> {
                 None => return Err(Abort::corrupt("object of an audit event")),
             };
             let (realm, exists) = self.realm(event.chain)?;
+            let author = match body.changes.get("author").and_then(Value::as_str) {
+                Some(author) => self.interned(author),
+                None => self.author(exists.as_ref(), &body.actor)?,
+            };
             let mut one = Withdrawal {
                 kind,
                 realm,
                 object,
-                author: Arc::from(""),
+                author,
                 when: event.stamp,
                 end_ms: 0,
                 place: u32::try_from(self.found.len()).map_err(|_| Abort::corrupt("too many audit events"))?,
@@ -157,15 +161,9 @@ impl<'a> Collector<'a> {
                 one.end_ms = if gives_back && end == 0 { u64::MAX } else { end };
             }
             let matters = self.matters(&mut one, exists.as_ref(), &body)?;
-            let side_effect = |realm| self.side_effects.revocation(realm, &one, event.revision, matters);
-            let side_effect = exists.as_ref().map(side_effect).transpose()?.flatten();
-            for mut one in matters.then_some(one).into_iter().chain(side_effect) {
-                one.author = match body.changes.get("author").and_then(Value::as_str) {
-                    Some(author) => self.interned(author),
-                    None => self.author(exists.as_ref(), &body.actor)?,
-                };
-                self.found.push(one);
-            }
+            let side_effects = |realm| self.side_effects.revocations(realm, &one, event.revision, matters);
+            let side_effects = exists.as_ref().map(side_effects).transpose()?.unwrap_or_default();
+            self.found.extend(matters.then_some(one).into_iter().chain(side_effects));
         }
         Ok(())
     }

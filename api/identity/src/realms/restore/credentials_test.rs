@@ -12,6 +12,7 @@ use crate::opaque::TokenHash;
 use crate::password;
 use crate::session::testing::person;
 use crate::testing::{SECRET, World, id, root, vo};
+use crate::user::{self, LinkedIdentity, Provenance};
 use crate::{Caller, Kid};
 
 fn new_key(kid: &str) -> GeneratedKey {
@@ -182,4 +183,20 @@ fn neither_a_link_nor_a_successor_of_a_client_lets_a_left_out_author_plant_a_cre
     let new = restore(&past, &last, withdrawals);
     assert!(!is_password(&new, ANNA, "planted"));
     assert!(new.present("robot", Some(SECRET), AuthMethod::ClientSecretBasic).is_err());
+}
+
+#[test]
+fn a_password_is_not_copied_if_a_left_out_author_linked_an_account_to_the_user() {
+    let last = world();
+    person(&last, ANNA, "anna", Some(&hashed("old")));
+    let past = point(&last);
+    let (issuer, subject) = ("https://idp.example".to_owned(), "intruder".to_owned());
+    let account = LinkedIdentity { kind: LinkedIdentity::OIDC, issuer, subject, ..LinkedIdentity::default() };
+    last.decided(|tx| user::link_identity(tx, &vo(), ANNA, &account, Provenance::Administrator, &sync())).unwrap();
+    last.decided(|tx| password::set(tx, &vo(), ANNA, &hashed("planted"), &root())).unwrap();
+
+    let mut withdrawals = found(&past, &last);
+    assert!(is_password(&restore(&past, &last, withdrawals.clone()), ANNA, "planted"));
+    withdrawals.without_author("sync").unwrap();
+    assert!(!is_password(&restore(&past, &last, withdrawals), ANNA, "planted"));
 }

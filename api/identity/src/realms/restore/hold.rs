@@ -10,11 +10,12 @@ use super::restriction::{Comparison, Narrowing, Restriction};
 use super::role_ends;
 use crate::app_role;
 use crate::client::registration::{IDLE_MS, Registration, Registrations};
+use crate::ending;
 use crate::group::{self, Memberships};
 use crate::ids::{RealmId, UserId};
 use crate::review::{Review, Reviews};
 use crate::role::{self, Holder};
-use crate::user::{self, Users};
+use crate::user::{self, UserNotBefore, Users};
 
 /// How the deadlines of a table are held.
 #[derive(Clone, Copy)]
@@ -92,10 +93,11 @@ pub(crate) const LAST_USES: &str = "the time for which an account or client is u
 fn end_dates(states: &Comparison<'_>, mut dates: EndDates<'_>) -> Result<Holds, Abort> {
     let mut holds = Holds::default();
     while let Some(found) = dates.next_step()? {
-        let mut step = Vec::new();
+        let (mut step, mut expired) = (Vec::new(), Vec::new());
         for date in found {
             if !has_role(states.past, date.user())? {
                 holds.listed.extend(expired_since(states, &date)?);
+                expired.extend(expired_account(states.last, &date)?);
                 step.push(date);
             } else if !states.has_excluded_author {
                 step.extend(date.extended_to(states.last)?);
@@ -112,6 +114,14 @@ fn end_dates(states: &Comparison<'_>, mut dates: EndDates<'_>) -> Result<Holds, 
         }
         holds.count += step.len();
         holds.steps.push(Box::new(move |tx| hold_end_dates(tx, &step).map(drop)));
+        if !expired.is_empty() {
+            holds.steps.push(Box::new(move |tx| {
+                for account in &expired {
+                    tx.touch::<UserNotBefore>(account);
+                }
+                Ok(())
+            }));
+        }
     }
     holds.listed.sort_by_key(|restriction| restriction.table);
     Ok(holds)
@@ -125,6 +135,19 @@ fn has_role(view: &View<'_>, (realm, id): (&RealmId, UserId)) -> Result<bool, Ab
         || !role::ever_given(view, realm, id)?.is_empty()
         || !app_role::held::given_to(view, realm, Holder::Person(id))?.is_empty()
         || !app_role::held::of_groups(view, realm, &groups)?.is_empty())
+}
+
+/// The account, if it has expired in the last state and is in no grace period. Holding its end date must not revive its tokens: even
+/// an extension that was never saved would have revoked them.
+fn expired_account(last: &View<'_>, date: &EndDate) -> Result<Option<(RealmId, UserId)>, Abort> {
+    let has_passed = |end_ms: u64| (1..=last.now().0).contains(&end_ms);
+    let ExpiringRecord::Account { user: account, end_ms, .. } = &date.record else { return Ok(None) };
+    let has_expired = has_passed(*end_ms)
+        && match user::get(last, &account.0, account.1)? {
+            Some(user) => has_passed(user.row.end_time_ms) && !ending::works_on(last, &user)?,
+            None => true,
+        };
+    Ok(has_expired.then(|| account.clone()))
 }
 
 /// Reports an end date that had taken effect in the last state.

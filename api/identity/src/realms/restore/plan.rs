@@ -43,7 +43,7 @@ impl RestorePlan {
         let comparison = Comparison::new(past, last, &withdrawals)?;
         let mut reverted = restriction::left_out(&comparison, &withdrawals)?;
         reverted.extend(restriction::distrusted_credentials(&comparison, &withdrawals)?);
-        reverted.extend(withdrawals.histories.hidden_restrictions(&comparison, &withdrawals.excluded_authors)?);
+        reverted.extend(withdrawals.histories.hidden_restrictions(&comparison, &withdrawals)?);
         reverted.extend(restriction::removed_credentials(&comparison, &withdrawals)?);
         let (mut held, mut kept_latest, mut ended, mut hold_steps) = (Vec::new(), Vec::new(), Vec::new(), Vec::new());
         for table in LIFECYCLES {

@@ -12,6 +12,7 @@ use crate::group_request::{GroupRequest, GroupRequestState, GroupRequests};
 use crate::idm::{InstituteRecord, Institutes};
 use crate::ids::{InvitationId, ManagerId, RealmId, RequestId};
 use crate::invitation::{Invitation, Invitations};
+use crate::realm::{self, RealmPatch, SettingsPatch};
 use crate::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
 use crate::rules::{UsageRule, UsageRules};
 use crate::session::testing::person;
@@ -92,6 +93,59 @@ fn an_account_that_expired_since_is_listed_because_its_end_date_is_held() {
     assert_eq!(listed(&past, &last), ["the account expired"]);
 }
 
+/// Whether the restore revokes Anna's tokens from before the restore point.
+fn revokes_tokens(past: &World, last: &World, withdrawals: Withdrawals) -> bool {
+    let new = restore(past, last, withdrawals);
+    new.store.look(|view| view.marker::<user::UserNotBefore>(&(vo(), ANNA))).unwrap() > Some(past.revision())
+}
+
+#[test]
+fn holding_the_end_date_of_an_expired_account_does_not_revive_its_tokens() {
+    let last = with_anna();
+    end_at(&last, ANNA, Some(START.0 + 1000), &root());
+    let past = point(&last);
+    assert!(!revokes_tokens(&past, &last, found(&past, &last)));
+    last.pass(2);
+    assert!(revokes_tokens(&past, &last, found(&past, &last)));
+}
+
+#[test]
+fn a_user_in_a_grace_period_keeps_their_tokens() {
+    let last = with_anna();
+    let settings = SettingsPatch { end_grace_days: Some(7), ..SettingsPatch::default() };
+    let patch = RealmPatch { settings, ..RealmPatch::default() };
+    last.decided(|tx| realm::update(tx, &vo(), &patch, None, &root())).unwrap();
+    end_at(&last, ANNA, Some(START.0 + 1000), &root());
+    let past = point(&last);
+    last.pass(2);
+    assert!(!revokes_tokens(&past, &last, found(&past, &last)));
+}
+
+#[test]
+fn only_leaving_out_the_cause_of_an_expiry_brings_back_the_tokens() {
+    // The end date at the restore point, who sets the date that passes, and who extends the expired account.
+    for (restored_end, expires, extends, stay_revoked) in [
+        (Some(START.0 + 1000), None, sync(), true),
+        (Some(START.0 + 1000), Some(sync()), sync(), true),
+        (None, Some(root()), sync(), true),
+        (None, Some(sync()), root(), false),
+        (None, Some(sync()), sync(), false),
+    ] {
+        let last = with_anna();
+        end_at(&last, ANNA, restored_end, &root());
+        let past = point(&last);
+        if let Some(author) = &expires {
+            end_at(&last, ANNA, Some(START.0 + 2000), author);
+        }
+        last.pass(3);
+        end_at(&last, ANNA, None, &extends);
+        let mut withdrawals = found(&past, &last);
+        assert!(revokes_tokens(&past, &last, withdrawals.clone()));
+        withdrawals.without_author("sync").unwrap();
+        assert_eq!(revokes_tokens(&past, &last, withdrawals), stay_revoked, "{restored_end:?} {expires:?}");
+    }
+}
+
 #[test]
 fn tokens_stay_revoked_if_the_account_expired_before_it_was_extended() {
     for (seconds, has_expired) in [(0, false), (2, true)] {
@@ -100,9 +154,7 @@ fn tokens_stay_revoked_if_the_account_expired_before_it_was_extended() {
         let past = point(&last);
         last.pass(seconds);
         end_at(&last, ANNA, Some(START.0 + 9000), &root());
-        let new = restore(&past, &last, found(&past, &last));
-        let not_before = new.store.look(|view| view.marker::<user::UserNotBefore>(&(vo(), ANNA))).unwrap();
-        assert_eq!(not_before > Some(past.revision()), has_expired);
+        assert_eq!(revokes_tokens(&past, &last, found(&past, &last)), has_expired);
     }
 }
 
@@ -119,9 +171,7 @@ fn tokens_of_an_expired_account_stay_revoked_if_a_later_suspension_is_left_out()
         last.decided(|tx| user::set_status(tx, &vo(), ANNA, false, &sync())).unwrap();
         let mut withdrawals = found(&past, &last);
         withdrawals.without_author("sync").unwrap();
-        let new = restore(&past, &last, withdrawals);
-        let not_before = new.store.look(|view| view.marker::<user::UserNotBefore>(&(vo(), ANNA))).unwrap();
-        assert_eq!(not_before > Some(past.revision()), has_expired);
+        assert_eq!(revokes_tokens(&past, &last, withdrawals), has_expired);
     }
 }
 
@@ -284,8 +334,14 @@ fn bytes_of_each_record() {
     use raft_store_core::Key as _;
 
     use crate::golden::{compare, hex};
-    let review =
-        crate::review::Review { cancelled: true, restored: true, held: 1, approved: true, ..Default::default() };
+    let review = crate::review::Review {
+        cancelled: true,
+        restored: true,
+        held: 1,
+        approved: true,
+        held_users: 2,
+        ..Default::default()
+    };
     let roles = [
         AnyRole::Administrative(crate::role::Role::Reader),
         AnyRole::Application(crate::app_role::RoleName::stored("a", "b")),
@@ -299,6 +355,7 @@ fn bytes_of_each_record() {
             "reverted restriction",
             RevertedRestriction { table: "t".into(), user: vec![1], change: "c".into() }.encode_to_vec(),
         ),
+        ("fields of a past life", PastLife { next_revision: 1, ..Default::default() }.encode_to_vec()),
         ("fields of a review", review.encode_to_vec()),
         (
             "fields of a sent person",

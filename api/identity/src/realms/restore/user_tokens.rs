@@ -1,20 +1,50 @@
 //! Revocations of a user's tokens that are the side effect of a change which a restore does not repeat.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use raft_store_core::{Abort, Read as _, Revision, View};
 
 use super::kind::Kind;
 use super::withdrawal::{Object, Withdrawal};
 use crate::ids::{RealmId, UserId};
-use crate::user::{self, UserNotBefore};
+use crate::user::{self, User, UserNotBefore};
+
+/// The author of a revocation that is caused by an end date from before the restore point.
+const EXPIRY: &str = "expiry";
 
 /// Finds those revocations in the audit events, which it must see in their order.
 pub(super) struct SideEffects<'a> {
     past: &'a View<'a>,
     last: &'a View<'a>,
-    /// The end date that the latest event so far gave to each account.
-    end_dates: BTreeMap<(RealmId, UserId), u64>,
+    end_dates: BTreeMap<(RealmId, UserId), EndDateHistory>,
+}
+
+/// The end dates that an account has had since the restore point, in ms. `u64::MAX` stands for none.
+struct EndDateHistory {
+    current: u64,
+    earliest_by_author: BTreeMap<Arc<str>, u64>,
+}
+
+impl EndDateHistory {
+    fn new(restored: &User) -> Self {
+        let current = if restored.end_time_ms == 0 { u64::MAX } else { restored.end_time_ms };
+        Self { current, earliest_by_author: [(EXPIRY.into(), current)].into() }
+    }
+
+    fn add(&mut self, event: &Withdrawal) {
+        self.current = event.end_ms;
+        let earliest = self.earliest_by_author.entry(Arc::clone(&event.author)).or_insert(u64::MAX);
+        *earliest = event.end_ms.min(*earliest);
+    }
+
+    /// The authors of the dates that have passed. An expiry is undone only by leaving out all of them.
+    fn authors_of_expiry(&self, now_ms: u64) -> Vec<Arc<str>> {
+        let passed = self.earliest_by_author.iter().filter(|(_, end_ms)| **end_ms <= now_ms);
+        let authors: Vec<_> = passed.map(|(author, _)| Arc::clone(author)).collect();
+        // The event that set the date may have been pruned.
+        if authors.is_empty() { vec![EXPIRY.into()] } else { authors }
+    }
 }
 
 impl<'a> SideEffects<'a> {
@@ -22,47 +52,55 @@ impl<'a> SideEffects<'a> {
         Self { past, last, end_dates: BTreeMap::new() }
     }
 
-    /// The revocation that came with the event at `revision`. `matters`: the event itself changes the state at the restore point.
-    pub(super) fn revocation(
+    /// The revocation that came with the event at `revision`, once for each author who caused it. `matters`: the event itself changes
+    /// the state at the restore point.
+    pub(super) fn revocations(
         &mut self,
         realm: &RealmId,
         event: &Withdrawal,
         revision: Revision,
         matters: bool,
-    ) -> Result<Option<Withdrawal>, Abort> {
-        let user = match (event.kind, &event.object) {
-            // An expiry has no event: extending an expired account revokes its older tokens.
-            (Kind::EndTime, Object::User(user)) => {
-                self.extends_expired_account((realm.clone(), *user), event, revision)?.then_some(*user)
+    ) -> Result<Vec<Withdrawal>, Abort> {
+        let (user, authors) = match (event.kind, &event.object, revoked_user(event)) {
+            (Kind::EndTime, Object::User(user), _) => {
+                (*user, self.expired_by((realm.clone(), *user), event, revision)?)
             }
             // The role was granted after the restore point, but revoking it revoked older tokens too.
-            (Kind::Administrator | Kind::Reader | Kind::Role, _) if !matters => revoked_user(event),
-            _ => None,
+            (Kind::Administrator | Kind::Reader | Kind::Role, _, Some(user))
+                if !matters && user::get(self.past, realm, user)?.is_some() =>
+            {
+                (user, vec![Arc::clone(&event.author)])
+            }
+            _ => return Ok(Vec::new()),
         };
-        let Some(user) = user else { return Ok(None) };
-        let revocation = Withdrawal {
+        let revocation = |author| Withdrawal {
             kind: Kind::UserTokens,
             object: Object::User(user),
+            author,
             end_ms: 0,
             gives_back: false,
             ..event.clone()
         };
-        Ok(user::get(self.past, realm, user)?.map(|_| revocation))
+        Ok(authors.into_iter().map(revocation).collect())
     }
 
-    fn extends_expired_account(
+    /// Who made the account expire, if the event extends an expired account. An expiry has no event: the extension revokes the older
+    /// tokens, but its author is not the cause.
+    fn expired_by(
         &mut self,
         account: (RealmId, UserId),
         event: &Withdrawal,
         revision: Revision,
-    ) -> Result<bool, Abort> {
-        let Some(restored) = user::get(self.past, &account.0, account.1)? else { return Ok(false) };
-        let last_revocation = self.last.marker::<UserNotBefore>(&account)?;
-        let previous_end = self.end_dates.insert(account, event.end_ms).unwrap_or(restored.row.end_time_ms);
+    ) -> Result<Vec<Arc<str>>, Abort> {
+        let Some(restored) = user::get(self.past, &account.0, account.1)? else { return Ok(Vec::new()) };
+        let (last_revocation, now_ms) = (self.last.marker::<UserNotBefore>(&account)?, event.when.0);
+        let history = self.end_dates.entry(account).or_insert_with(|| EndDateHistory::new(&restored.row));
         // A later revocation overwrites the marker, and its author may be left out. Then the dates decide.
-        let had_expired = last_revocation == Some(revision)
-            || (last_revocation > Some(revision) && previous_end != 0 && previous_end <= event.when.0);
-        Ok(had_expired && event.end_ms > event.when.0)
+        let had_expired =
+            last_revocation == Some(revision) || (last_revocation > Some(revision) && history.current <= now_ms);
+        let authors = if had_expired && event.end_ms > now_ms { history.authors_of_expiry(now_ms) } else { Vec::new() };
+        history.add(event);
+        Ok(authors)
     }
 }
 

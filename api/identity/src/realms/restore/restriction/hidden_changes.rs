@@ -6,14 +6,15 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use raft_store_core::{Abort, View};
+use raft_store_core::{Abort, Read as _, View};
 use serde_json::Value;
 
 use super::{Comparison, DELETED, LEFT_OUT, Narrowing, Restriction};
 use crate::app_role::RoleName;
 use crate::event::Said;
+use crate::group::Memberships;
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
-use crate::restore::withdrawal::Object;
+use crate::restore::withdrawal::{Object, Withdrawals};
 use crate::{client, group, user};
 
 /// Prefixes of the events that change a realm's policies or settings, and the names of what they change.
@@ -32,6 +33,7 @@ const REALM_TOPICS: [(&str, &str); 11] = [
 ];
 
 /// An event that may narrow access or undo a restriction, and whose effect a restore otherwise reads from the last state.
+#[derive(Clone, Debug)]
 pub(in crate::realms::restore) struct AuditedChange {
     /// A user, a client or the realm.
     subject: Object,
@@ -39,6 +41,8 @@ pub(in crate::realms::restore) struct AuditedChange {
     topic: &'static str,
     /// One line without personal data.
     description: String,
+    /// The group, if the change removed the user from one.
+    removed_from: Option<GroupId>,
 }
 
 /// The names of the fields that an update changed. Their values may be personal data.
@@ -99,12 +103,33 @@ impl AuditedChange {
             },
         };
         let Some(subject) = subject else { return Ok(None) };
-        Ok(exists(past, realm, &subject)?.then_some(Self { subject, topic, description }))
+        let removed_from = GroupId::parse(object).ok().filter(|_| event.what == "group.remove_member");
+        Ok(exists(past, realm, &subject)?.then_some(Self { subject, topic, description, removed_from }))
     }
 }
 
-/// The authors and descriptions of changes, oldest first.
-type History = Vec<(Arc<str>, String)>;
+/// The memberships that the restore removes again, so that their removal is not reverted.
+fn repeated_removals(
+    last: &View<'_>,
+    withdrawals: &Withdrawals,
+) -> Result<BTreeSet<(RealmId, Object, GroupId)>, Abort> {
+    let mut removals = BTreeSet::new();
+    for withdrawal in withdrawals.iter() {
+        if let Object::Member(of) = &withdrawal.object
+            && let Ok(realm) = RealmId::parse(&withdrawal.realm)
+        {
+            for group in &of.1 {
+                if last.get::<Memberships>(&(realm.clone(), of.0, *group))?.is_none() {
+                    removals.insert((realm.clone(), Object::User(of.0), *group));
+                }
+            }
+        }
+    }
+    Ok(removals)
+}
+
+/// Changes and their authors, oldest first.
+type History = Vec<(Arc<str>, AuditedChange)>;
 
 /// The changes after the restore point, by realm, subject and topic.
 #[derive(Clone, Debug, Default)]
@@ -112,29 +137,32 @@ pub(in crate::realms::restore) struct ChangeHistories(BTreeMap<(RealmId, Object,
 
 impl ChangeHistories {
     pub(in crate::realms::restore) fn add(&mut self, realm: &RealmId, author: Arc<str>, change: AuditedChange) {
-        self.0.entry((realm.clone(), change.subject, change.topic)).or_default().push((author, change.description));
+        self.0.entry((realm.clone(), change.subject.clone(), change.topic)).or_default().push((author, change));
     }
 
     pub(in crate::realms::restore) fn authors(&self) -> impl Iterator<Item = &Arc<str>> {
         self.0.values().flatten().map(|(author, _)| author)
     }
 
-    /// One line for each change that a deletion, or a later change by one of the `excluded` authors, may hide.
+    /// One line for each change that a deletion, or a later change by a left-out author, may hide.
     pub(in crate::realms::restore) fn hidden_restrictions(
         &self,
         states: &Comparison<'_>,
-        excluded: &BTreeSet<Arc<str>>,
+        withdrawals: &Withdrawals,
     ) -> Result<Vec<Restriction>, Abort> {
+        let (excluded, repeated) = (&withdrawals.excluded_authors, repeated_removals(states.last, withdrawals)?);
         let mut found = Vec::new();
         for ((realm, subject, _), history) in &self.0 {
-            let (heading, cause, hidden): (_, _, BTreeSet<_>) = if exists(states.last, realm, subject)? {
+            let (heading, cause, hidden): (_, _, Vec<_>) = if exists(states.last, realm, subject)? {
                 let earlier = history.iter().rev().skip_while(|(author, _)| !excluded.contains(author));
                 let by_others = earlier.filter(|(author, _)| !excluded.contains(author));
                 (LEFT_OUT, "a left-out author may have undone", by_others.map(|(_, change)| change).collect())
             } else {
                 (DELETED, "before the deletion", history.iter().map(|(_, change)| change).collect())
             };
-            for change in hidden {
+            let is_repeated = |group| repeated.contains(&(realm.clone(), subject.clone(), group));
+            let reverted = hidden.into_iter().filter(|change| !change.removed_from.is_some_and(is_repeated));
+            for change in reverted.map(|change| &change.description).collect::<BTreeSet<_>>() {
                 let narrowing = match subject {
                     Object::User(id) => Narrowing::of_user(*id, format!("{cause}: {change}")),
                     Object::Client(id) => Narrowing::new(format!("client {id}: {cause}: {change}")),
