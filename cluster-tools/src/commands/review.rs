@@ -117,17 +117,21 @@ impl ConfirmedArgs {
     }
 }
 
+fn held(answer: &Value) -> impl Iterator<Item = &Value> {
+    list(answer, "reviews").iter().filter(|review| cell(review, "state") == "held")
+}
+
+fn held_counts(review: &Value) -> String {
+    format!("unanswered entries: {}, users affected: {}", cell(review, "held"), cell(review, "held_users"))
+}
+
 /// A line for each held campaign, with the ways to continue.
 fn held_notes(answer: &Value) -> String {
-    let held = list(answer, "reviews").iter().filter(|review| cell(review, "state") == "held");
     let note = |review: &Value| {
-        let (id, count, users) = (cell(review, "id"), cell(review, "held"), cell(review, "held_users"));
-        format!(
-            "campaign {id} is held (unanswered entries: {count}, users affected: {users}): \
-             woadctl review approve, extend or cancel\n"
-        )
+        let (id, counts) = (cell(review, "id"), held_counts(review));
+        format!("campaign {id} is held ({counts}): woadctl review approve, extend or cancel\n")
     };
-    held.map(note).collect()
+    held(answer).map(note).collect()
 }
 
 async fn answer(
@@ -183,7 +187,11 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
         }
         Command::Approve(args) => {
             let Campaign { realm, id } = &args.campaign;
-            args.confirm(operator, &format!("Withdraw every access that is unanswered in campaign {id}?")).await?;
+            let answer = operator.call(Call::ask(&REVIEWS, &[realm])).await?;
+            let review = held(&answer).find(|review| cell(review, "id") == id.to_string());
+            let counts = review.map(|review| format!(" ({})", held_counts(review))).unwrap_or_default();
+            args.confirm(operator, &format!("Withdraw every access that is unanswered in campaign {id}{counts}?"))
+                .await?;
             let done = format!("campaign {id} withdraws what is unanswered");
             operator.order(Call::ask(&APPROVE_REVIEW, &[realm, &id.to_string()]), done).await
         }

@@ -108,8 +108,13 @@ async fn settle(work: &Work, interrupted: &[MessageKey]) -> Result<(), StoreErro
     let own = work.post.sender(work.node);
     for at in interrupted {
         work.store().transact(&work.request(), |tx| outbox::resolve(tx, at, &own)).await?;
-        tracing::warn!(message_id = %at.1, "a message was being sent when its node ended");
         work.done();
+    }
+    if !interrupted.is_empty() {
+        tracing::warn!(
+            attempts = interrupted.len(),
+            "messages were being sent when their node ended; webhooks are sent again, and emails are in doubt: woadctl mail list"
+        );
     }
     Ok(())
 }

@@ -157,8 +157,12 @@ fn expired_since(states: &Comparison<'_>, date: &EndDate) -> Result<Option<Restr
         ExpiringRecord::Account { user: (realm, id), end_ms, .. } if *end_ms <= now => {
             let has_expired =
                 user::get(last, realm, *id)?.is_some_and(|user| (*end_ms..=now).contains(&user.row.end_time_ms));
-            let narrowing = Narrowing::of_user(*id, "the account expired");
-            if has_expired { states.restriction(Some(realm), Users::NAME, narrowing) } else { Ok(None) }
+            let change = match expired_account(last, date)? {
+                Some(_) => "the account expired; its tokens stay revoked",
+                None if has_expired => "the account expired",
+                None => return Ok(None),
+            };
+            states.restriction(Some(realm), Users::NAME, Narrowing::of_user(*id, change))
         }
         ExpiringRecord::Membership(stored)
             if stored.row.ends_ms <= now && last.get::<Memberships>(&stored.key)?.is_none() =>

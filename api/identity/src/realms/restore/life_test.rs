@@ -80,6 +80,19 @@ fn tokens_of_earlier_restores_that_are_unknown_to_this_one_are_rejected() {
 }
 
 #[test]
+fn tokens_of_a_later_restore_are_rejected_and_those_of_a_node_that_is_ahead_are_not() {
+    let past = point(&world());
+    let earlier = begin(&past, 1);
+    let later = World { store: past.store.fork(Revision((1 << 44) + 20_000)), keys: KeyCache::new() };
+    later.commit(|tx| begin_life(tx, &restored(&past, 1)).unwrap());
+    assert!(!earlier.active(&later.token("robot")));
+
+    let follower = point(&earlier);
+    write(&earlier);
+    assert!(follower.active(&earlier.token("robot")));
+}
+
+#[test]
 fn a_recovery_keeps_everything() {
     let old = world();
     let token = old.token("robot");

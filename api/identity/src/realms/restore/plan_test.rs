@@ -90,7 +90,7 @@ fn an_account_that_expired_since_is_listed_because_its_end_date_is_held() {
     let past = point(&last);
     assert_eq!(listed(&past, &last), [""; 0]);
     last.pass(2);
-    assert_eq!(listed(&past, &last), ["the account expired"]);
+    assert_eq!(listed(&past, &last), ["the account expired; its tokens stay revoked"]);
 }
 
 /// Whether the restore revokes Anna's tokens from before the restore point.
