@@ -75,7 +75,6 @@ impl Admin {
     async fn exchange(&self, method: &str, path: &str, media: &str, body: Bytes) -> Result<Answer> {
         let stream = UnixStream::connect(&self.socket).await?;
         let (mut sender, connection) = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await?;
-        let driver = tokio::spawn(connection);
         let mut request = Request::builder().method(method).uri(path).header(HOST, "woad");
         if !media.is_empty() {
             request = request.header(CONTENT_TYPE, media);
@@ -83,7 +82,10 @@ impl Admin {
         if body.len() > FIRST {
             request = request.header(CONTENT_LENGTH, body.len());
         }
-        let (parts, body) = sender.send_request(request.body(in_pieces(body))?).await?.into_parts();
+        // Queued before the connection runs: a request that is queued while it ends can wait forever (hyper issue 4122).
+        let response = sender.send_request(request.body(in_pieces(body))?);
+        let driver = tokio::spawn(connection);
+        let (parts, body) = response.await?.into_parts();
         let body = body.collect().await?.to_bytes();
         driver.abort();
         let body = String::from_utf8_lossy(&body).into_owned();

@@ -10,7 +10,7 @@ use anyhow::{Context as _, Result};
 use bytes::Bytes;
 use http::Request;
 use http_body_util::{BodyExt as _, Full};
-use hyper::client::conn::http2::{SendRequest, handshake};
+use hyper::client::conn::http2::handshake;
 use hyper_util::rt::{TokioExecutor, TokioIo};
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature};
@@ -19,6 +19,7 @@ use rustls_pki_types::pem::PemObject as _;
 use rustls_pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime};
 use tokio::net::TcpStream;
 use tokio_rustls::TlsConnector;
+use tokio_rustls::client::TlsStream;
 
 /// Every call must be answered or cut off by then.
 const PATIENCE: Duration = Duration::from_secs(8);
@@ -118,13 +119,14 @@ pub const UNAUTHENTICATED: u16 = 16;
 /// When the call hangs.
 pub async fn call(at: SocketAddr, identity: Option<&Identity>, method: &str, message: &[u8]) -> Result<Called> {
     let path = format!("/woad.peer.v1.Peer/{method}");
+    let mut phase = "while connecting";
     let attempt = async {
-        match exchange(at, identity, &path, message).await {
-            Ok(called) => called,
-            Err(_) => Called::CutOff,
-        }
+        let stream = connect(at, identity).await?;
+        phase = "after the TLS handshake";
+        exchange(stream, &path, message).await
     };
-    tokio::time::timeout(PATIENCE, attempt).await.with_context(|| format!("{method} hangs"))
+    let outcome = tokio::time::timeout(PATIENCE, attempt).await;
+    Ok(outcome.with_context(|| format!("{method} hangs {phase}"))?.unwrap_or(Called::CutOff))
 }
 
 /// What a client of the peer port uses that believes every server.
@@ -142,17 +144,14 @@ pub(crate) fn client_config(identity: Option<&Identity>) -> Result<ClientConfig>
     Ok(config)
 }
 
-async fn connect(at: SocketAddr, identity: Option<&Identity>) -> Result<SendRequest<Full<Bytes>>> {
+async fn connect(at: SocketAddr, identity: Option<&Identity>) -> Result<TlsStream<TcpStream>> {
     let tcp = TcpStream::connect(at).await?;
-    let stream =
-        TlsConnector::from(Arc::new(client_config(identity)?)).connect(ServerName::try_from("localhost")?, tcp).await?;
-    let (sender, connection) = handshake(TokioExecutor::new(), TokioIo::new(stream)).await?;
-    tokio::spawn(connection);
-    Ok(sender)
+    let connector = TlsConnector::from(Arc::new(client_config(identity)?));
+    Ok(connector.connect(ServerName::try_from("localhost")?, tcp).await?)
 }
 
-async fn exchange(at: SocketAddr, identity: Option<&Identity>, path: &str, message: &[u8]) -> Result<Called> {
-    let mut sender = connect(at, identity).await?;
+async fn exchange(stream: TlsStream<TcpStream>, path: &str, message: &[u8]) -> Result<Called> {
+    let (mut sender, connection) = handshake(TokioExecutor::new(), TokioIo::new(stream)).await?;
     let mut framed = vec![0];
     framed.extend(u32::try_from(message.len())?.to_be_bytes());
     framed.extend(message);
@@ -160,7 +159,10 @@ async fn exchange(at: SocketAddr, identity: Option<&Identity>, path: &str, messa
         .header("content-type", "application/grpc")
         .header("te", "trailers")
         .body(Full::new(Bytes::from(framed)))?;
-    let (parts, body) = sender.send_request(request).await?.into_parts();
+    // Queued before the connection runs: a request that is queued while it ends can wait forever (hyper issue 4122).
+    let response = sender.send_request(request);
+    tokio::spawn(connection);
+    let (parts, body) = response.await?.into_parts();
     let body = body.collect().await?;
     let trailer = body.trailers().and_then(|trailers| trailers.get("grpc-status"));
     let status = parts.headers.get("grpc-status").or(trailer).and_then(|value| value.to_str().ok()?.parse().ok());

@@ -40,10 +40,12 @@ async fn ask(path: &Path, call: &Call) -> Result<Answered, NoAnswer> {
     let stream = stream.map_err(|error| failed(false, unanswered(&error)))?;
     let handshake = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await;
     let (mut sender, connection) = handshake.map_err(|error| failed(false, error.to_string()))?;
-    let connection = AbortOnDrop(tokio::spawn(connection));
 
     let request = request(call).map_err(|error| failed(false, error.to_string()))?;
-    let response = timeout(ANSWER, sender.send_request(request)).await.map_err(|_| late(true))?;
+    // Queued before the connection runs: a request that is queued while it ends can wait forever (hyper issue 4122).
+    let response = sender.send_request(request);
+    let connection = AbortOnDrop(tokio::spawn(connection));
+    let response = timeout(ANSWER, response).await.map_err(|_| late(true))?;
     let response = response.map_err(|error| failed(true, error.to_string()))?;
     Ok(Answered { response, _connection: connection })
 }

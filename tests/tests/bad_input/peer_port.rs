@@ -58,14 +58,14 @@ pub(crate) async fn only_members_are_heard_and_only_in_their_own_name(world: &mu
     ensure!(heard == Called::Status(0), "a member is not heard: {heard:?}");
     for (who, identity) in [("nobody", None), ("self-signed", Some(&forged)), ("of another cluster", Some(&foreign))] {
         for method in MEMBERS {
-            let called = peer::call(target, identity, method, &[]).await?;
+            let called = peer::call(target, identity, method, &[]).await.context(who)?;
             world.row(&format!("{who}: {method}"), refused(called), &format!("{called:?}"));
         }
-        let called = peer::call(target, identity, "Hello", &hello).await?;
+        let called = peer::call(target, identity, "Hello", &hello).await.context(who)?;
         world.row(&format!("{who}: a member's hello"), refused(called), &format!("{called:?}"));
-        let called = peer::call(target, identity, "Join", &[]).await?;
+        let called = peer::call(target, identity, "Join", &[]).await.context(who)?;
         world.row(&format!("{who}: Join without a token"), refused(called), &format!("{called:?}"));
-        let called = peer::call(target, identity, "Unknown", &[]).await?;
+        let called = peer::call(target, identity, "Unknown", &[]).await.context(who)?;
         let right = refused(called) || called == Called::Status(peer::UNIMPLEMENTED);
         world.row(&format!("{who}: an unknown call"), right, &format!("{called:?}"));
     }
@@ -74,7 +74,7 @@ pub(crate) async fn only_members_are_heard_and_only_in_their_own_name(world: &mu
         ("another cluster's name", peer::hello(&strangers_id, id)),
         ("no name", Vec::new()),
     ] {
-        let called = peer::call(target, Some(&member), "Hello", &message).await?;
+        let called = peer::call(target, Some(&member), "Hello", &message).await.context(name)?;
         world.row(name, called == Called::Status(peer::PERMISSION_DENIED), &format!("{called:?}"));
     }
     for method in MEMBERS {
