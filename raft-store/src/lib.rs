@@ -29,6 +29,8 @@ mod filling;
 mod node;
 pub mod recovery;
 mod renewal;
+#[cfg(test)]
+mod single_node;
 mod types;
 
 /// Generated messages and services.

@@ -26,8 +26,8 @@ impl Cluster {
     /// The voters this leader could hand over to, best first.
     pub(crate) fn candidates(&self) -> Vec<u64> {
         let now = self.env.boot();
-        let metrics = self.raft.metrics();
-        let metrics = metrics.borrow_watched();
+        // A copy: `voters` takes the same read lock, and would deadlock behind Raft's next update if it were still held.
+        let metrics = self.raft.metrics().borrow_watched().clone();
         let last = metrics.last_log_index.unwrap_or_default();
         let Some(replication) = metrics.replication.as_ref() else { return Vec::new() };
         let voters = self.voters();
@@ -139,5 +139,27 @@ impl Cluster {
             _ => super::refused(&refusal),
         })?;
         Ok(NodeId(answer.into_inner().leader))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::single_node::one_node;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn listing_candidates_does_not_deadlock_with_updates_of_the_metrics() {
+        let (_folder, node) = one_node().await;
+        let raft = node.raft.clone();
+        // Raft publishes its metrics after each request.
+        let updates = tokio::spawn(async move {
+            for _ in 0..2_000 {
+                raft.with_raft_state(|_| ()).await.unwrap();
+            }
+        });
+        while !updates.is_finished() {
+            assert!(node.cluster.candidates().is_empty());
+        }
+        updates.await.unwrap();
+        node.shutdown().await;
     }
 }

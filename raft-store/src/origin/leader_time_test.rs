@@ -10,7 +10,7 @@ use crate::clock::TOLERATED_MS;
 use crate::disk::Database;
 use crate::env::{Env, SharedEnv};
 use crate::machine::Machine;
-use crate::origin::testing::one_node;
+use crate::single_node::one_node;
 
 const HOUR_MS: u64 = 3_600_000;
 

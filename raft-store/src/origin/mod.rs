@@ -18,8 +18,6 @@ mod queues;
 mod read_index;
 mod settle;
 mod stamper;
-#[cfg(test)]
-mod testing;
 
 pub(crate) use backend::Origin;
 pub(crate) use disk_admission::DiskAdmission;

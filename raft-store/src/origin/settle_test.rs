@@ -8,7 +8,7 @@ use raft_store_core::apply::Verdict;
 
 use super::*;
 use crate::node::Node;
-use crate::origin::testing::one_node;
+use crate::single_node::one_node;
 
 /// What happens to one send.
 #[derive(Clone, Copy)]

@@ -1,4 +1,4 @@
-//! A cluster of one for the tests of this folder.
+//! A cluster of one for unit tests.
 
 use std::net::TcpListener;
 
@@ -6,7 +6,7 @@ use crate::disk::Watermarks;
 use crate::node::{Compaction, Node, Options};
 
 /// A single running node, and its data folder.
-pub(super) async fn one_node() -> (tempfile::TempDir, Node) {
+pub(crate) async fn one_node() -> (tempfile::TempDir, Node) {
     let folder = tempfile::tempdir().unwrap();
     let listen = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
     let options = Options {
