@@ -6,12 +6,13 @@ use Holder::Person;
 use raft_store_core::apply::Position;
 use raft_store_core::memory::PlainSealer;
 use raft_store_core::{Batch, Kv as _, Level, Timestamp, Tx, View};
-use woad_identity::review::ReviewItems;
+use woad_identity::review::{ReviewItems, Reviews};
 use woad_identity::role::Holder;
 use woad_identity::{Caller, UserId, domain, group};
 
 use super::*;
 use crate::testing::{ADA, BEN, DENIED, MIRA, World, cells, gid, hour, refused, root, vo};
+use crate::time::DAY_MS;
 
 impl World {
     fn campaign(&self, application: Option<&str>, group: Option<&str>) {
@@ -122,6 +123,26 @@ fn a_campaign_that_would_withdraw_more_than_ten_is_held_until_it_is_extended() {
     refused(extend_to(hour(3)), "review-closed");
     let items = world.memory.look(|view| view.scan::<ReviewItems>(&vo(), None, 99)).unwrap();
     assert!(items.len() == 11 && items.iter().all(|item| item.row.kept_until_ms == hour(2 + 400 * 24)));
+}
+
+#[test]
+fn an_extended_campaign_is_kept_for_400_days_after_its_cancellation() {
+    // More items than one step reads.
+    let (world, _) = World::with_members(201);
+    world.run(|tx| extend(tx, &vo(), 1, hour(300 * 24), &root())).unwrap();
+    world.pass(Duration::from_millis(299 * DAY_MS));
+    world.run(|tx| cancel(tx, &vo(), 1, &root())).unwrap();
+    world.upkeep();
+    assert_eq!(world.memory.look(due).unwrap(), DueReviews::default());
+    let stored = || {
+        let reviews = world.memory.look(|view| view.scan::<Reviews>(&vo(), None, 9)).unwrap();
+        let items = world.memory.look(|view| view.scan::<ReviewItems>(&vo(), None, 999)).unwrap();
+        (reviews.len(), items.iter().filter(|item| item.row.answer.is_empty()).count())
+    };
+    world.pass(Duration::from_millis(399 * DAY_MS));
+    assert_eq!(stored(), (1, 201));
+    world.pass(Duration::from_millis(2 * DAY_MS));
+    assert_eq!(stored(), (0, 0));
 }
 
 #[test]

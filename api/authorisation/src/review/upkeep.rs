@@ -36,12 +36,14 @@ enum Phase {
     CountMembers(UnansweredCount),
     /// Withdrawing the unanswered items.
     Withdraw(Option<Cursor>),
+    /// Renewing the retention time of the items, after a cancellation.
+    Retain(Cursor),
 }
 
 /// The campaigns of all realms that need the job or an administrator.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct DueReviews {
-    /// Those whose list is not complete, or whose end has come.
+    /// Those whose list is not complete, whose end has come, or whose retention time must be renewed.
     pub due: Vec<(RealmId, u64)>,
     /// The number of those that are held.
     pub held: usize,
@@ -54,7 +56,8 @@ pub fn due(view: &View<'_>) -> Result<DueReviews, Abort> {
         for Stored { key, row, .. } in view.scan::<Reviews>(&realm.key, None, usize::MAX)? {
             if row.held != 0 {
                 found.held += 1;
-            } else if row.closed_ms == 0 && (row.opened_ms == 0 || row.ends_ms <= view.now().0) {
+            } else if expires_early(&row) || (row.closed_ms == 0 && (row.opened_ms == 0 || row.ends_ms <= view.now().0))
+            {
                 found.due.push(key);
             }
         }
@@ -110,6 +113,34 @@ fn cursor(item: &Stored<ReviewItems>) -> Cursor {
     (item.key.2, item.key.3.clone())
 }
 
+/// Keeps these items until the given time at least.
+fn retain_items(tx: &mut Tx<'_>, page: &[Stored<ReviewItems>], kept_until_ms: u64) -> Result<(), Abort> {
+    for item in page.iter().filter(|item| item.row.kept_until_ms < kept_until_ms) {
+        if let Some(Stored { key, row, .. }) = tx.get::<ReviewItems>(&item.key)? {
+            // Cannot fail with `Taken`: the table has no unique index.
+            let _ = tx.put::<ReviewItems>(key, ReviewItem { kept_until_ms, ..row })?;
+        }
+    }
+    Ok(())
+}
+
+/// Whether a campaign was cancelled after the end from which its retention time was computed: it was extended or held.
+const fn expires_early(review: &Review) -> bool {
+    review.cancelled && review.kept_until_ms < review.closed_ms + KEPT_MS
+}
+
+/// Renews the retention time of the next items of a cancelled campaign, and after the last one that of the campaign.
+fn retain(tx: &mut Tx<'_>, review: Stored<Reviews>, after: Option<&Cursor>) -> Result<Option<Phase>, Abort> {
+    let (page, kept_until_ms) = (items(tx, &review, after)?, review.row.closed_ms + KEPT_MS);
+    retain_items(tx, &page, kept_until_ms)?;
+    if let Some(last) = page.last().filter(|_| page.len() == STEP) {
+        return Ok(Some(Phase::Retain(cursor(last))));
+    }
+    // Cannot fail with `Taken`: the table has no unique index.
+    let _ = tx.put::<Reviews>(review.key, Review { kept_until_ms, ..review.row })?;
+    Ok(None)
+}
+
 /// Counts the next items of a campaign that has ended. The items of an extended campaign get the retention time of its new end.
 fn count(
     tx: &mut Tx<'_>,
@@ -120,12 +151,7 @@ fn count(
     for item in &page {
         unanswered.add(item);
     }
-    // Cannot fail with `Taken`: the table has no unique index.
-    for item in page.iter().filter(|item| item.row.kept_until_ms < kept_until_ms) {
-        if let Some(Stored { key, row, .. }) = tx.get::<ReviewItems>(&item.key)? {
-            let _ = tx.put::<ReviewItems>(key, ReviewItem { kept_until_ms, ..row })?;
-        }
-    }
+    retain_items(tx, &page, kept_until_ms)?;
     if let Some(last) = page.last().filter(|_| page.len() == STEP) {
         return Ok(Some(Phase::Count(cursor(last), unanswered)));
     }
@@ -198,13 +224,15 @@ pub fn step(
     before: Option<&Progress>,
     caller: &Caller,
 ) -> Result<TxDecision<Option<Progress>>, Abort> {
-    let Some(review) = tx.get::<Reviews>(key)?.filter(|review| review.row.closed_ms == 0 && review.row.held == 0)
-    else {
+    let has_work = |review: &Review| expires_early(review) || (review.closed_ms == 0 && review.held == 0);
+    let Some(review) = tx.get::<Reviews>(key)?.filter(|review| has_work(&review.row)) else {
         return Ok(TxDecision::NoWrite(None));
     };
     let ends_ms = review.row.ends_ms;
     let phase = before.filter(|before| before.ends_ms == ends_ms).map(|before| &before.phase);
     let next = match (ends_ms <= tx.now().0, phase) {
+        (_, Some(Phase::Retain(after))) => retain(tx, review, Some(after))?,
+        _ if review.row.cancelled => retain(tx, review, None)?,
         (true, Some(Phase::Withdraw(after))) => close(tx, review, after.as_ref(), caller)?,
         (true, Some(Phase::Count(after, unanswered))) => count(tx, &review, (Some(after), unanswered.clone()))?,
         (true, Some(Phase::CountMembers(unanswered))) => count_members(tx, review, unanswered.clone(), caller)?,
