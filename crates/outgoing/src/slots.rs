@@ -25,7 +25,12 @@ pub struct ConcurrencyLimits {
     pub look_ups: usize,
 }
 
-/// What a request is for. Each purpose has places of its own: servers that are slow to take one kind of request delay no
+impl ConcurrencyLimits {
+    /// The limits for fetching client keys. A client whose server never responds must not take the connections that others need.
+    pub const CLIENT_KEYS: Self = Self { connections: 8, per_server: 2, per_realm: 8, look_ups: 64 };
+}
+
+/// The purpose of a request. Each purpose has slots of its own: servers that are slow to take one kind of request delay no
 /// other kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Purpose {
@@ -46,8 +51,7 @@ impl Purpose {
     #[must_use]
     pub const fn limits(self, deliveries: usize) -> ConcurrencyLimits {
         let (connections, per_server, per_realm, look_ups) = match self {
-            // Whoever names servers that never respond must not take the connections that others need.
-            Self::ClientKeys => (8, 2, 8, 64),
+            Self::ClientKeys => return ConcurrencyLimits::CLIENT_KEYS,
             Self::Metadata => (8, 2, 8, 8),
             // Administrators name them, and everybody's sign-in may go through one.
             Self::IdentityManagers => (32, 16, 32, 64),
@@ -72,10 +76,10 @@ impl Purpose {
     }
 }
 
-/// Whose slots a request takes.
+/// The origin of a request, which determines the slots that it takes.
 #[derive(Clone, Copy, Debug)]
 pub struct Requester<'a> {
-    /// What it is for.
+    /// The purpose of the request.
     pub purpose: Purpose,
     /// The realm that sends it, if each has a limit of its own.
     pub realm: Option<&'a str>,
@@ -145,7 +149,7 @@ impl Slots {
             Resource::Server(_) => limits.per_server,
         };
         let mut in_use = self.in_use.lock().unwrap_or_else(PoisonError::into_inner);
-        // Whoever waits for a slot or has one holds the semaphore.
+        // Each request that waits for a slot or has one holds the semaphore.
         in_use.retain(|_, slots| Arc::strong_count(slots) > 1);
         Arc::clone(in_use.entry((purpose, resource)).or_insert_with(|| Arc::new(Semaphore::new(limit))))
     }

@@ -222,6 +222,7 @@ fn client_keys() -> Vec<Row> {
     use woad_http::client_keys::{LAST_KEYS, MAX_KEY_SET_BYTES, PAUSE};
     use woad_identity::client::{LEEWAY_SECONDS, MAX_ASSERTION_BYTES, MAX_KEYS, MAX_LIFE_SECONDS};
     let keys = woad_outgoing::Purpose::ClientKeys;
+    let limits = woad_outgoing::ConcurrencyLimits::CLIENT_KEYS;
     let seconds = |seconds| span(Duration::from_secs(seconds));
     vec![
         ("Bytes of a client's assertion", MAX_ASSERTION_BYTES.to_string(), "as many as of an access token"),
@@ -232,8 +233,8 @@ fn client_keys() -> Vec<Row> {
         ("Pause before a client's keys are fetched anew", span(PAUSE), "anybody can send what no key fits"),
         ("Use of a client's last keys while no newer ones can be fetched", span(LAST_KEYS), "its server may be down"),
         ("Time for a request for a client's keys", span(keys.longest()), "somebody waits for it"),
-        ("Such requests at once", keys.limits(0).connections.to_string(), "clients name these servers"),
-        ("Of these to one server", keys.limits(0).per_server.to_string(), "it may never answer"),
+        ("Such requests at once", limits.connections.to_string(), "clients name these servers"),
+        ("Of these to one server", limits.per_server.to_string(), "it may never answer"),
     ]
 }
 

@@ -84,8 +84,8 @@ impl<'a> SideEffects<'a> {
         Ok(authors.into_iter().map(revocation).collect())
     }
 
-    /// Who made the account expire, if the event extends an expired account. An expiry has no event: the extension revokes the older
-    /// tokens, but its author is not the cause.
+    /// The authors of the end date at which the account expired, if the event extends an expired account. An expiry has no event: the
+    /// extension revokes the older tokens, but its author is not the cause.
     fn expired_by(
         &mut self,
         account: (RealmId, UserId),
