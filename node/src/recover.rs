@@ -8,9 +8,10 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use clap::Args;
+use raft_store::env::{Env as _, SystemEnv};
 use raft_store::recovery::{self, RecoverError, Step, Survivor};
 use raft_store_core::{Abort, View};
-use woad_identity::{Caller, realm, token};
+use woad_identity::{Caller, realm, restore, token};
 
 use crate::config::Config;
 use crate::store::Options;
@@ -82,13 +83,17 @@ fn describe(found: &Survivor, keep_tokens: bool, out: &mut impl Write) -> io::Re
     writeln!(out, "{tokens}")
 }
 
-/// The steps that end all tokens, sessions and refresh tokens issued so far, one for each realm.
-fn end_tokens<'a>(view: &View<'_>) -> Result<Vec<Step<'a>>, Abort> {
-    let realms = realm::list(view)?.into_iter().map(|realm| {
-        let id = realm.key;
-        Box::new(move |tx: &mut raft_store_core::Tx<'_>| token::end_all(tx, &id, &Caller::system()).map(drop)) as Step
-    });
-    Ok(realms.collect())
+/// The steps that tag the new incarnation and, for each realm, end all tokens, sessions and refresh tokens issued so far.
+fn steps<'a>(view: &View<'_>, keep_tokens: bool) -> Result<Vec<Step<'a>>, Abort> {
+    let incarnation = restore::life_of(view.position().applied);
+    let tag = restore::IncarnationTag::generate(|bytes| SystemEnv.fill_random(bytes));
+    let mut steps: Vec<Step<'a>> = vec![Box::new(move |tx| restore::tag_incarnation(tx, incarnation, &tag))];
+    if !keep_tokens {
+        for realm in realm::list(view)? {
+            steps.push(Box::new(move |tx| token::end_all(tx, &realm.key, &Caller::system()).map(drop)));
+        }
+    }
+    Ok(steps)
 }
 
 fn ask() -> io::Result<Option<String>> {
@@ -128,9 +133,8 @@ pub async fn run(config: &Config, args: &RecoverArgs) -> Result<ExitCode, Failur
         Some(path) => Some(OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)?),
         None => None,
     };
-    let nothing = |_: &View<'_>| Ok(Vec::new());
-    let steps: recovery::Steps<'_> = if args.keep_tokens { &nothing } else { &end_tokens };
-    let made = recovery::recover(options, &typed, steps).await.inspect_err(|_| {
+    let steps = |view: &View<'_>| steps(view, args.keep_tokens);
+    let made = recovery::recover(options, &typed, &steps).await.inspect_err(|_| {
         if let Some(path) = &args.bundle {
             // We created this file, and it is still empty.
             let _ = std::fs::remove_file(path);

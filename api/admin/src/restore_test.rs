@@ -206,6 +206,7 @@ impl World {
             };
             let restored = Restored {
                 life: 1,
+                tag: woad_identity::restore::IncarnationTag::generate(|bytes| bytes.fill(1)),
                 point: past.revision(),
                 point_time: past.now(),
                 backup: "backup-1".into(),

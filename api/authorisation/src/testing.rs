@@ -113,6 +113,7 @@ impl World {
         let run = |past: &View<'_>, last: &View<'_>| {
             let restored = Restored {
                 life: 1,
+                tag: woad_identity::restore::IncarnationTag::generate(|bytes| bytes.fill(1)),
                 point: past.revision(),
                 point_time: past.now(),
                 backup: "backup-1".into(),

@@ -12,7 +12,7 @@ use crate::role::{Holder, Role};
 use crate::testing::{id, vo};
 use crate::{
     applied, backchannel, client, factor, federation, figures, imported, invitation, organisation, outbox, policy_set,
-    receiver, review, role, saml, session, token,
+    receiver, restore, review, role, saml, session, token,
 };
 
 const USER: UserId = UserId([1; 16]);
@@ -116,4 +116,11 @@ fn priorities_and_limits_of_the_outbox() {
     record!(lines, outbox::Outbox, (text("vo"), MessageId([3; 16])), { priority: 4, ..Default::default() });
     record!(lines, outbox::QueueLimits, (text("vo"), 2, text("https://a.example")), { rejects: 3 });
     compare("tables-outbox.txt", &lines);
+}
+
+#[test]
+fn tags_of_incarnations() {
+    let mut lines = String::new();
+    record!(lines, restore::IncarnationTags, 2, { prefix: vec![1, 2, 3, 4] });
+    compare("tables-incarnation-tags.txt", &lines);
 }

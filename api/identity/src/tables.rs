@@ -207,6 +207,7 @@ tables! {
     189 REVERTED_RESTRICTIONS: restore::RevertedRestrictions => Stays, [RollBack], Omit, Unrelated;
     // The leader counts the queues again within seconds.
     195 QUEUE_LIMITS: outbox::QueueLimits => Nobody, [RollBack], Omit, Unrelated;
+    196 INCARNATION_TAGS: restore::IncarnationTags => Nobody, [RollBack], Keep, Unrelated;
 }
 
 /// Indexes that came to tables with records.

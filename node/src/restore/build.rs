@@ -6,6 +6,7 @@ use std::time::{Duration, Instant};
 
 use futures::StreamExt as _;
 use raft_store::RecoveryBundle;
+use raft_store::env::{Env as _, SystemEnv};
 use raft_store::recovery::restore::{Restored, Restoring, StateOf};
 use raft_store::recovery::{Rebuild, Step, Until};
 use raft_store::trust::ClusterKey;
@@ -171,6 +172,7 @@ impl Changes {
             repeated: self.plan.withdrawals.len(),
             reverted: self.plan.reverted.len(),
             extract_omissions,
+            later_restrictions: restore::later_restrictions(&self.plan),
             deleted_people: deleted.map(|one| one.object.to_string()).collect(),
             inventory,
             chains,
@@ -211,6 +213,7 @@ impl States {
         let (revision, time) = changes.point;
         let restored = restore::Restored {
             life: restoring.next_incarnation(&last),
+            tag: restore::IncarnationTag::generate(|bytes| SystemEnv.fill_random(bytes)),
             point: revision,
             point_time: time,
             backup: plan.point.backup.manifest.name.clone(),

@@ -96,7 +96,11 @@ async fn members_of_a_group_with_a_role_return_only_if_their_removal_is_left_out
     for options in [&[][..], &["--leave-out", &author]] {
         let extract = ["backup", "extract", "--group", "physics/muons", "--until", &before, "--to", "-"];
         let output = world.on_backups(&extract, options).await?;
-        ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        let warnings = String::from_utf8(output.stderr)?;
+        ensure!(output.status.success(), "{warnings}");
+        let repeated = format!("1  people taken out of groups that have a role: {author} (1)");
+        ensure!(warnings.contains(&repeated) == options.is_empty(), "{warnings}");
+        ensure!(warnings.contains("are not repeated: 1.") != options.is_empty(), "{warnings}");
         let records = String::from_utf8(output.stdout)?;
         ensure!(
             records.contains("\"ben\"") && records.contains("\"anna\"") != options.is_empty(),

@@ -1,9 +1,9 @@
-//! Several restores of the same backup, as when the first one chose the wrong time.
+//! Several restores of the same backup, as when the first one chose the wrong time, and several recoveries of one cluster.
 
 use std::fs;
 
-use anyhow::{Result, ensure};
-use serde_json::json;
+use anyhow::{Context as _, Result, ensure};
+use serde_json::{Value, json};
 use woad_tests::{Cluster, Setup};
 
 use crate::operator::{self, done, restore, said};
@@ -50,5 +50,39 @@ async fn tokens_of_an_earlier_restore_of_the_same_backup_are_not_accepted() -> R
         let node = cluster.node(0)?;
         superseded.push(node.https.token(&client).await?);
     }
+    cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn recoveries_from_two_survivors_reject_each_others_tokens() -> Result<()> {
+    let mut cluster = Cluster::start(Setup::default()).await?;
+    let realm = cluster.realm(0, json!({})).await?;
+    let client = cluster.client(0, &realm, "job").await?;
+    let original = cluster.node(0)?.https.token(&client).await?;
+    // After a linearizable read, the second survivor has the client too.
+    ensure!(cluster.node(1)?.https.introspect(&client, &original).await?.active() == Some(true));
+    let status = cluster.node(0)?.status().await?;
+    let id = status.get("cluster_id").and_then(Value::as_str).context("no cluster id")?;
+    for node in &mut cluster.nodes {
+        node.kill().await?;
+    }
+    for node in cluster.nodes.iter().take(2) {
+        let recovered = node.run(&["recover", "--yes", id, "--keep-tokens"])?;
+        ensure!(recovered.status.success(), "{}", said(&recovered));
+    }
+    let mut tokens = Vec::new();
+    for node in cluster.nodes.iter_mut().take(2) {
+        node.start(None)?;
+        node.ready().await?;
+        tokens.push(node.https.token(&client).await?);
+    }
+    for (node, own) in cluster.nodes.iter().zip(&tokens) {
+        ensure!(node.https.introspect(&client, &original).await?.active() == Some(true));
+        for token in &tokens {
+            ensure!(node.https.introspect(&client, token).await?.active() == Some(token == own));
+        }
+    }
+    // The final check compares the states of the running nodes.
+    cluster.node_mut(1)?.terminate().await?;
     cluster.finish().await
 }

@@ -132,15 +132,22 @@ fn warnings(report: &Value, realm: &str, wanted: Wanted<'_>) -> Vec<String> {
     if !omitted.is_empty() {
         warnings.push(format!("not in the file, though the realm has such records: {}", omitted.join(", ")));
     }
-    if ["repeated", "reverted"]
-        .iter()
-        .any(|count| report.get(count).and_then(Value::as_u64).is_some_and(|count| count > 0))
-    {
-        warnings.push(
-            "access was narrowed after that time. Memberships that were removed since are in the file, unless their group has a \
-             role and --leave-out does not name their author; woad restore without --yes lists both kinds"
-                .to_owned(),
-        );
+    let Some(later) = report.get("later_restrictions").and_then(|all| all.get(realm.to_ascii_lowercase())) else {
+        return warnings;
+    };
+    let repeated: Vec<&str> = list(later, "repeated").iter().filter_map(Value::as_str).collect();
+    if !repeated.is_empty() {
+        warnings.push(format!(
+            "these later revocations in the realm are repeated and may affect the file, unless --leave-out names \
+             their author:\n{}",
+            repeated.join("\n")
+        ));
+    }
+    if let Some(count) = later.get("reverted").and_then(Value::as_u64).filter(|count| *count > 0) {
+        warnings.push(format!(
+            "later changes that narrowed access in the realm and are not repeated: {count}. An import may undo some of \
+             them; woad restore lists them, with the same --until and --leave-out and without --yes"
+        ));
     }
     warnings
 }

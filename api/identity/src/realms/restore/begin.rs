@@ -3,6 +3,7 @@
 use raft_store_core::{Abort, Chain, Read, Revision, Timestamp, Tx};
 use serde_json::json;
 
+use super::incarnation_tag::{IncarnationTag, tag_incarnation};
 use super::past_life::{PastLife, PastLives, life_of};
 use crate::access::Caller;
 use crate::event;
@@ -14,6 +15,8 @@ pub struct Restored {
     /// The incarnation that begins. It must be above that of every life whose tokens may still be about, also of one
     /// that began after the point.
     pub life: u64,
+    /// The tag of its access tokens.
+    pub tag: IncarnationTag,
     /// The revision of the state that was restored.
     pub point: Revision,
     /// The time of that state.
@@ -52,6 +55,7 @@ pub fn begin_life(tx: &mut Tx<'_>, restored: &Restored) -> Result<(), Abort> {
         put(tx, lost, PastLife { last_revision: 0, sessions_go_on: false, ..row.clone() })?;
     }
     put(tx, past, row)?;
+    tag_incarnation(tx, restored.life, &restored.tag)?;
     let changes = json!({
         "life": restored.life,
         "revision": restored.point.0,

@@ -1,9 +1,9 @@
 //! What counts after a restore, and after several.
 
 use prost::Message;
-use raft_store_core::{Read as _, Revision, StoreError};
+use raft_store_core::{Level, Read as _, Revision, StoreError};
 
-use super::testing::{begin, begin_with, point, restored};
+use super::testing::{begin, begin_with, point, restored, tag};
 use super::*;
 use crate::authorize::testing::{ANNA, Flow, WEB};
 use crate::client::ClientPatch;
@@ -69,7 +69,7 @@ fn tokens_of_earlier_restores_that_are_unknown_to_this_one_are_rejected() {
     let (original, past) = (old.token("robot"), point(&old));
     let superseded = [1, 2].map(|life| begin(&past, life).token("robot"));
     let new = World { store: past.store.fork(Revision(START)), keys: KeyCache::new() };
-    new.commit(|tx| begin_life(tx, &restored(&past, 1)).unwrap());
+    new.commit(|tx| begin_life(tx, &Restored { tag: tag(2), ..restored(&past, 1) }).unwrap());
     let own = new.token("robot");
     assert!(new.active(&original) && new.active(&own) && !superseded.iter().any(|token| new.active(token)));
 
@@ -80,16 +80,39 @@ fn tokens_of_earlier_restores_that_are_unknown_to_this_one_are_rejected() {
 }
 
 #[test]
-fn tokens_of_a_later_restore_are_rejected_and_those_of_a_node_that_is_ahead_are_not() {
+fn restores_with_the_same_revisions_reject_each_others_tokens() {
     let past = point(&world());
-    let earlier = begin(&past, 1);
-    let later = World { store: past.store.fork(Revision((1 << 44) + 20_000)), keys: KeyCache::new() };
-    later.commit(|tx| begin_life(tx, &restored(&past, 1)).unwrap());
-    assert!(!earlier.active(&later.token("robot")));
+    let [one, other] = [1, 2].map(|byte| begin_with(&past, &Restored { tag: tag(byte), ..restored(&past, 1) }));
+    assert_eq!(one.revision(), other.revision());
+    let tokens = [one.token("robot"), other.token("robot")];
+    for (cluster, expected) in [(&one, [true, false]), (&other, [false, true]), (&past, [false, false])] {
+        write(cluster);
+        assert_eq!(tokens.each_ref().map(|token| cluster.active(token)), expected);
+    }
+}
 
-    let follower = point(&earlier);
-    write(&earlier);
-    assert!(follower.active(&earlier.token("robot")));
+#[test]
+fn a_node_that_lags_accepts_the_tokens_of_its_own_cluster() {
+    let follower = begin(&point(&world()), 1);
+    let leader = World { store: follower.store.fork(Revision((1 << 44) + 1_000_000)), keys: KeyCache::new() };
+    write(&leader);
+    assert!(follower.active(&leader.token("robot")));
+}
+
+#[test]
+fn a_recovery_during_an_upgrade_has_no_tag_and_compares_revisions() {
+    let old = world();
+    let recover = |offset: u64| {
+        let new = World { store: old.store.fork(Revision((1 << 44) + offset)), keys: KeyCache::new() };
+        new.store.set_level(Level::PEOPLE);
+        new.commit(|tx| tag_incarnation(tx, 1, &tag(1)).unwrap());
+        new
+    };
+    let (earlier, later) = (recover(0), recover(20_000));
+    let before_finalising = earlier.token("robot");
+    earlier.store.set_level(Level::RELEASE_0_4);
+    assert!(earlier.active(&before_finalising) && earlier.active(&earlier.token("robot")));
+    assert!(!earlier.active(&later.token("robot")));
 }
 
 #[test]

@@ -6,8 +6,6 @@ use crate::tables;
 
 /// Revisions of life n lie between n × 2⁴⁴ and (n + 1) × 2⁴⁴.
 const LIFE_BITS: u32 = 44;
-/// How far the revision of a token may be ahead of the state that checks it. A transaction may run on a follower that lags.
-const MAX_LAG: u64 = 16_000;
 
 /// The life of the cluster in which a revision was made: its incarnation.
 #[must_use]
@@ -76,17 +74,6 @@ pub(crate) fn began(read: &impl Read) -> Result<Option<Timestamp>, Abort> {
 /// life.
 pub(crate) fn counts(read: &impl Read, issued: Revision) -> Result<bool, Abort> {
     Ok(past(read, issued)?.is_none_or(|past| issued.0 <= past.last_revision))
-}
-
-/// Whether a revision is of a cluster that another restore of the same backups created (ADR 0058). Only a signed token can bring
-/// such a revision here. Reads nothing for a revision of the first life.
-pub(crate) fn is_of_other_restore(read: &impl Read, issued: Revision) -> Result<bool, Abort> {
-    let life = life_of(issued);
-    if life > 0 && issued.0 > read.revision().0.saturating_add(MAX_LAG) {
-        return Ok(true);
-    }
-    let Some(previous) = life.checked_sub(1).filter(|_| read.level() >= PastLives::SINCE) else { return Ok(false) };
-    Ok(read.get::<PastLives>(&previous)?.is_some_and(|past| issued.0 < past.row.next_revision))
 }
 
 /// Like [`counts`], for a browser session.

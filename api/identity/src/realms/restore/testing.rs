@@ -3,7 +3,8 @@
 use raft_store_core::{Chain, Read as _, Revision, TxDecision, View};
 
 use super::{
-    Kind, RestorePlan, Restored, ShippedEvent, Withdrawal, Withdrawals, begin_life, repeat, summary, withdrawals,
+    IncarnationTag, Kind, RestorePlan, Restored, ShippedEvent, Withdrawal, Withdrawals, begin_life, repeat, summary,
+    withdrawals,
 };
 use crate::client::ClientPatch;
 use crate::ids::UserId;
@@ -17,11 +18,16 @@ pub(crate) fn point(world: &World) -> World {
     World { store: world.store.fork(Revision(world.revision().0 + 1)), keys: KeyCache::new() }
 }
 
+pub(crate) fn tag(byte: u8) -> IncarnationTag {
+    IncarnationTag::generate(|bytes| bytes.fill(byte))
+}
+
 /// A restore of the state at a point.
 pub(crate) fn restored(point: &World, life: u64) -> Restored {
     let point_time = point.store.look(|view| Ok(view.position().clock)).unwrap();
     Restored {
         life,
+        tag: tag(1),
         point: point.revision(),
         point_time,
         backup: "backup-1".into(),

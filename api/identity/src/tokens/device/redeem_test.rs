@@ -11,7 +11,7 @@ use crate::authorize::testing::{ANNA, VERIFIER, challenge, claims};
 use crate::client::{ClientNotBefore, ClientPatch};
 use crate::grant::{GrantDead, GrantRefused};
 use crate::obstacle::{Obstacle, Stopped};
-use crate::restore::{Restored, begin_life, life_of};
+use crate::restore::{IncarnationTag, Restored, begin_life, life_of};
 use crate::session::testing::set_active;
 use crate::testing::{id, root, vo};
 
@@ -202,6 +202,7 @@ fn codes_from_before_a_restore_have_expired() {
     let point = devices.flow.world.store.look(|view| Ok((view.revision(), view.now()))).unwrap();
     let restored = Restored {
         life: life_of(point.0) + 1,
+        tag: IncarnationTag::generate(|bytes| bytes.fill(1)),
         point: point.0,
         point_time: point.1,
         backup: "b".into(),

@@ -14,6 +14,7 @@ use crate::client::{AuthMethod, AuthenticatedClient, Client, Clients, GrantType}
 use crate::ids::{ClientId, UserId};
 use crate::obstacle::Stopped;
 use crate::realm::{Realm, Realms};
+use crate::restore::{self, IncarnationTag};
 use crate::scope::{ScopeList, ScopeRefused};
 use crate::session::{Acr, Amr};
 
@@ -158,6 +159,7 @@ pub struct Permit {
     pub(super) sector: String,
     pub(super) now: Timestamp,
     pub(super) revision: Revision,
+    pub(super) incarnation_tag: Option<IncarnationTag>,
 }
 
 /// The person that a token is about, and how they signed in, as far as it is known.
@@ -376,6 +378,7 @@ pub(super) fn decide_on(
         sector,
         now: read.now(),
         revision: read.revision(),
+        incarnation_tag: restore::current_tag(read)?,
     }))
 }
 

@@ -107,6 +107,7 @@ pub fn issue(
     random: [u8; 16],
     committed: Option<Revision>,
 ) -> Result<PreparedToken, IssueRefused> {
+    let random = permit.incarnation_tag.as_ref().map_or(random, |tag| tag.apply(random));
     let jti = Jti { revision: committed.unwrap_or(permit.revision), grant: permit.grant, random };
     let (exp, claims) = claims(permit, &jti)?;
     let typ = if permit.rfc9068 { Typ::AccessToken } else { Typ::Absent };

@@ -8,7 +8,8 @@
 //!
 //! - `revision`: of the state the token was issued from; lower-case hexadecimal without leading zeros.
 //! - `grant`: `0`, or the grant's 128-bit id in base64url (22 characters).
-//! - `random`: 128 fresh bits in base64url (22 characters).
+//! - `random`: 128 fresh bits in base64url (22 characters). On a restored or recovered cluster, the first 32 are its
+//!   [tag](crate::restore::IncarnationTag).
 //!
 //! A token is live only if its revision is at least that of every "not before" marker that concerns it: a marker's
 //! revision is that of the commit that killed, and a state at or above it has seen the kill.

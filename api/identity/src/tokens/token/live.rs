@@ -33,6 +33,9 @@ pub enum Inactive {
     /// It was issued after the point to which the cluster was restored.
     #[error("token issued after the point that was restored")]
     NotRestored,
+    /// Another restore or recovery of the same data issued it.
+    #[error("token issued by another restore or recovery")]
+    OtherCluster,
     /// It was revoked.
     #[error("token revoked")]
     Revoked,
@@ -87,8 +90,11 @@ pub fn live(read: &impl Read, realm: &RealmId, token: &VerifiedToken) -> Result<
     if claims.nbf.is_some_and(|nbf| now < nbf) {
         return Ok(Err(Inactive::NotYet));
     }
-    if !restore::counts(read, token.jti.revision)? || restore::is_of_other_restore(read, token.jti.revision)? {
+    if !restore::counts(read, token.jti.revision)? {
         return Ok(Err(Inactive::NotRestored));
+    }
+    if restore::is_of_other_cluster(read, &token.jti)? {
+        return Ok(Err(Inactive::OtherCluster));
     }
     let ended = |marker: Option<Revision>| marker.is_some_and(|at| token.jti.revision < at);
     if ended(read.marker::<RealmNotBefore>(realm)?) {
