@@ -83,7 +83,7 @@ fn describe(found: &Survivor, keep_tokens: bool, out: &mut impl Write) -> io::Re
     writeln!(out, "{tokens}")
 }
 
-/// The steps that tag the new incarnation and, for each realm, end all tokens, sessions and refresh tokens issued so far.
+/// The steps that tag the new incarnation and, unless `keep_tokens` is set, revoke each realm's tokens and sessions.
 fn steps<'a>(view: &View<'_>, keep_tokens: bool) -> Result<Vec<Step<'a>>, Abort> {
     let incarnation = restore::life_of(view.position().applied);
     let tag = restore::IncarnationTag::generate(|bytes| SystemEnv.fill_random(bytes));

@@ -31,18 +31,28 @@ pub(crate) struct Deleted<'a> {
     pub(crate) come_back: bool,
 }
 
+/// The contents of an extracted file.
+pub(crate) struct ExtractSummary {
+    pub(crate) exported: Exported,
+    /// The names of the users in the file, by id.
+    pub(crate) user_names: HashMap<String, String>,
+    /// The ids of the groups whose members and managers were read.
+    pub(crate) group_ids: BTreeSet<String>,
+    /// The ids of the members who were left out because they were deleted.
+    pub(crate) left_out: BTreeSet<String>,
+}
+
 /// End dates that the copy holds back, by person and group; no group: the account's.
 type EndDates = HashMap<(String, Option<String>), u64>;
 
 /// Writes what is wanted. The groups above a group are written as well: an import leaves those that are there as they are.
-/// Also says how many members were left out because they were deleted.
 pub(crate) async fn extract(
     admin: &Admin,
     realm: &str,
     wanted: Wanted<'_>,
     deleted: &Deleted<'_>,
     out: &mut impl Write,
-) -> Result<(Exported, usize), Broken> {
+) -> Result<ExtractSummary, Broken> {
     let ends = end_dates(admin, realm).await?;
     let mut groups = Pages::new(admin, "groups", || Call::ask(&group::LIST, &[realm])).all().await?;
     groups.sort_by_cached_key(|group| text(group, "full_name").to_owned());
@@ -118,7 +128,8 @@ pub(crate) async fn extract(
         *(if kind == Kind::Manager { &mut exported.managers } else { &mut exported.memberships }) += 1;
     }
     out.flush()?;
-    Ok((exported, left_out.len()))
+    let group_ids = groups.iter().map(|group| text(group, "id").to_owned()).collect();
+    Ok(ExtractSummary { exported, user_names: names, group_ids, left_out })
 }
 
 /// The groups above a group, and the group with those below it.

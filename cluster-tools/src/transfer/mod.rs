@@ -16,7 +16,7 @@ mod tally;
 use crate::strict;
 
 pub(crate) use export::{Broken, export};
-pub(crate) use extract::{Deleted, Wanted, extract};
+pub(crate) use extract::{Deleted, ExtractSummary, Wanted, extract};
 pub(crate) use import::{AT_ONCE, Import};
 pub(crate) use line::{Kind, Line, read};
 pub(crate) use progress::Progress;

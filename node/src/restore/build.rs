@@ -37,6 +37,7 @@ pub(super) struct Contents {
     pub(super) inventory: Inventory,
     pub(super) chains: Chains,
     extract_omissions: BTreeMap<String, ExtractOmissions>,
+    later_restrictions: Vec<restore::LaterRestriction>,
 }
 
 /// Tells on standard error how far reading a backup is.
@@ -155,7 +156,7 @@ impl Changes {
     pub(super) fn report(
         &self,
         plan: &Plan<'_>,
-        Contents { inventory, chains, extract_omissions }: Contents,
+        Contents { inventory, chains, extract_omissions, later_restrictions }: Contents,
         proven: Option<Proven>,
         (read_seconds, write_seconds): (f64, f64),
     ) -> Report {
@@ -172,7 +173,7 @@ impl Changes {
             repeated: self.plan.withdrawals.len(),
             reverted: self.plan.reverted.len(),
             extract_omissions,
-            later_restrictions: restore::later_restrictions(&self.plan),
+            later_restrictions,
             deleted_people: deleted.map(|one| one.object.to_string()).collect(),
             inventory,
             chains,
@@ -190,12 +191,13 @@ impl States {
     }
 
     /// Examines the state of the moment for a report.
-    pub(super) fn contents(&self) -> Result<Contents, Failure> {
+    pub(super) fn contents(&self, plan: &RestorePlan) -> Result<Contents, Failure> {
         Ok(self.point.view(|view| {
             Ok(Contents {
                 inventory: inventory(view)?,
                 chains: Chains::verify(view)?,
                 extract_omissions: extract_omissions(view)?,
+                later_restrictions: restore::later_restrictions(view, plan)?,
             })
         })?)
     }

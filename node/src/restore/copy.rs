@@ -8,7 +8,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use serde::Serialize;
-use woad_identity::restore::{ExtractOmissions, Inventory, LaterRestrictions};
+use woad_identity::restore::{ExtractOmissions, Inventory, LaterRestriction};
 
 use super::Failure;
 use super::chains::Chains;
@@ -60,8 +60,8 @@ pub(super) struct Report {
     pub(super) reverted: usize,
     /// The kinds of records that `woadctl backup extract` leaves out, by realm.
     pub(super) extract_omissions: BTreeMap<String, ExtractOmissions>,
-    /// The changes after it about which `woadctl backup extract` warns, by realm.
-    pub(super) later_restrictions: BTreeMap<String, LaterRestrictions>,
+    /// The changes after it about which `woadctl backup extract` warns.
+    pub(super) later_restrictions: Vec<LaterRestriction>,
     /// People who were deleted after it. They are there, suspended.
     pub(super) deleted_people: Vec<String>,
     /// The records.

@@ -201,8 +201,8 @@ async fn drill(order: &Order, name: &std::sync::mpsc::Sender<String>) -> Result<
     let restoring = Restoring::begin(options.into()).map_err(Failure::from)?;
     let states = build::states(&restoring, &target, &plan, &ring, &keys).await?;
     // The changes that a restore would repeat or list have to be readable, too.
-    states.compare(|past, last| RestorePlan::new(past, last, withdrawals_since(past, last)?).map(drop))?;
-    let Contents { inventory, chains, .. } = states.contents()?;
+    let changes = states.compare(|past, last| RestorePlan::new(past, last, withdrawals_since(past, last)?))?;
+    let Contents { inventory, chains, .. } = states.contents(&changes)?;
     let signing = states.point.view(signing_faults).map_err(Failure::from)?;
     let faults: Vec<String> = inventory.faults.into_iter().chain(chains.broken_chains).chain(signing).collect();
     if faults.is_empty() { Ok(()) } else { Err(Fault::Checks(faults.join("; "))) }

@@ -191,7 +191,7 @@ pub async fn run(config: &Config, args: &RestoreArgs) -> Result<ExitCode, Failur
     }
     preview::write_newer_clusters(&catalogue, life, &mut out).map_err(stdout())?;
     preview::write_level(states.point.view(|view| Ok(view.level()))?, &mut out).map_err(stdout())?;
-    let found = report.is_wanted().then(|| states.contents()).transpose()?.unwrap_or_default();
+    let found = report.is_wanted().then(|| states.contents(&changes.plan)).transpose()?.unwrap_or_default();
     let read_seconds = reading.elapsed().as_secs_f64();
     if !confirmed(args)? {
         writeln!(out, "\nNothing was changed. To go on, say --yes").map_err(stdout())?;

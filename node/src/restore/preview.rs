@@ -149,7 +149,13 @@ mod tests {
 
     #[test]
     fn a_long_list_is_cut_for_each_table_and_says_so() {
-        let one = |table, change: &str| Restriction { realm: "vo".into(), table, user: None, change: change.into() };
+        let one = |table, change: &str| Restriction {
+            realm: "vo".into(),
+            table,
+            user: None,
+            group: None,
+            change: change.into(),
+        };
         let reverted = [one("groups", "first"), one("groups", "second"), one("clients", "third")];
         let text = written(|out| write_reverted(&reverted, 1, out));
         assert!(text.contains("vo: first") && text.contains("and 1 more") && text.contains("vo: third"), "{text}");

@@ -47,6 +47,7 @@ async fn a_deleted_group_comes_back_with_its_members() -> Result<()> {
     answer(&output)?;
     ensure!(told.contains("2 groups, 1 people") && told.contains("1 members were deleted since"), "{told}");
     ensure!(told.lines().any(|line| line.contains("not in the file") && line.contains("given roles")), "{told}");
+    ensure!(told.lines().any(|line| line.contains("deleted (by") && line.ends_with(": ben")), "{told}");
     let made = world.realm_call(&["import", "--realm", "main", "--file", &path]).await?;
     ensure!(made["group"]["created"] == json!(2) && made["user"]["existed"] == json!(1), "{made}");
     ensure!(members(&world, "physics/muons").await? == ["anna"] && members(&world, "physics").await? == ["anna"]);
@@ -89,8 +90,11 @@ async fn a_deleted_group_comes_back_with_its_members() -> Result<()> {
 async fn members_of_a_group_with_a_role_return_only_if_their_removal_is_left_out() -> Result<()> {
     let world = World::start().await?;
     world.realm_call(&["role", "grant", "main", "auditor", "--group", "physics/muons"]).await?;
+    world.realm_call(&["group", "create", "main", "chemistry"]).await?;
+    world.realm_call(&["member", "add", "main", "chemistry", "ben"]).await?;
     let before = world.back_up().await?["backup"]["index"].to_string();
     world.realm_call(&["member", "remove", "main", "physics/muons", "anna"]).await?;
+    world.realm_call(&["member", "remove", "main", "chemistry", "ben"]).await?;
     world.back_up().await?;
     let author = format!("local:{}", rustix::process::getuid().as_raw());
     for options in [&[][..], &["--leave-out", &author]] {
@@ -98,14 +102,23 @@ async fn members_of_a_group_with_a_role_return_only_if_their_removal_is_left_out
         let output = world.on_backups(&extract, options).await?;
         let warnings = String::from_utf8(output.stderr)?;
         ensure!(output.status.success(), "{warnings}");
-        let repeated = format!("1  people taken out of groups that have a role: {author} (1)");
-        ensure!(warnings.contains(&repeated) == options.is_empty(), "{warnings}");
-        ensure!(warnings.contains("are not repeated: 1.") != options.is_empty(), "{warnings}");
+        ensure!(
+            warnings.contains(&format!("1  removed from physics/muons (by operator {author}): anna")),
+            "{warnings}"
+        );
+        ensure!(warnings.contains("are applied to the file") == options.is_empty(), "{warnings}");
+        ensure!(warnings.contains("are not applied to the file") != options.is_empty(), "{warnings}");
+        ensure!(!warnings.contains("chemistry"), "{warnings}");
         let records = String::from_utf8(output.stdout)?;
         ensure!(
             records.contains("\"ben\"") && records.contains("\"anna\"") != options.is_empty(),
             "{options:?}: {records}"
         );
     }
+    let extract = ["backup", "extract", "--user", "ben", "--until", &before, "--to", "-"];
+    let output = world.on_backups(&extract, &[]).await?;
+    let warnings = String::from_utf8(output.stderr)?;
+    ensure!(output.status.success() && warnings.contains("1  removed from chemistry: ben"), "{warnings}");
+    ensure!(!warnings.contains("anna"), "{warnings}");
     world.cluster.finish().await
 }

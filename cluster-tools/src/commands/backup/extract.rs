@@ -10,13 +10,14 @@ use woad_wire::cluster::REALM_EVENTS;
 use woad_wire::realm::LIST;
 
 use super::Operator;
+use super::extract_warnings::warnings;
 use crate::admin::Call;
 use crate::commands::restore::{How, SourceArgs, with_copy};
 use crate::failure::Failure;
 use crate::output::note;
 use crate::private_file;
 use crate::table::{cell, list};
-use crate::transfer::{Broken, Deleted, Wanted, extract};
+use crate::transfer::{Broken, Deleted, ExtractSummary, Wanted, extract};
 use crate::units;
 
 /// The variable that names the realm of commands that don't.
@@ -43,8 +44,8 @@ pub(crate) struct ExtractArgs {
     /// Write members of the group as well who were deleted since. They come back suspended.
     #[arg(long, requires = "group")]
     deleted_people: bool,
-    /// Do not repeat this author's later revocations, such as removing the members of a group that has a role. May be given
-    /// several times.
+    /// Do not repeat this author's later revocations, such as removing the members of a group that has a role. Users whom
+    /// the author deleted return active. May be given several times.
     #[arg(long, value_name = "AUTHOR")]
     leave_out: Vec<String>,
     /// A new file, mode 0600, for it holds personal data; - for standard output.
@@ -82,9 +83,9 @@ pub(super) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Fa
         let extracted = extract(&copy.operator.admin, &realm, args.wanted(), &deleted, &mut out).await;
         let at = copy.report.get("time_ms").and_then(Value::as_u64).unwrap_or_default();
         match extracted.map_err(broken) {
-            Ok((exported, left_out)) => {
-                let warnings = warnings(&copy.report, &realm, args.wanted());
-                Ok((exported, left_out, warnings, at, is_deleted(&copy.operator, &realm, &args, &ids).await))
+            Ok(summary) => {
+                let warnings = warnings(&copy.operator.admin, &copy.report, &realm, args.wanted(), &summary).await?;
+                Ok((summary, warnings, at, is_deleted(&copy.operator, &realm, &args, &ids).await))
             }
             Err(failure) if failure.is_kind("no-such-group") || failure.is_kind("no-such-user") => {
                 Err(Failure::Backup(missing(&copy.operator, &realm, args.wanted(), at).await))
@@ -94,7 +95,7 @@ pub(super) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Fa
     });
     let extracted = extracted.await;
     let flushed = file.as_ref().map_or(Ok(()), std::fs::File::sync_all);
-    let (exported, left_out, warnings, at, was_deleted) = extracted.inspect_err(|_| {
+    let (ExtractSummary { exported, left_out, .. }, warnings, at, was_deleted) = extracted.inspect_err(|_| {
         if !is_stdout {
             // We created it, and what is in it is not whole.
             let _ = std::fs::remove_file(&args.out);
@@ -112,9 +113,10 @@ pub(super) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Fa
     for warning in &warnings {
         note(warning);
     }
-    if left_out > 0 {
+    if !left_out.is_empty() {
         note(&format!(
-            "{left_out} members were deleted since and are left out; with --deleted-people they come back, suspended"
+            "{} members were deleted since and are left out; with --deleted-people they come back, suspended",
+            left_out.len()
         ));
     }
     if was_deleted {
@@ -124,39 +126,6 @@ pub(super) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Fa
         note(&format!("to bring it back: woadctl import --file {}", args.out.display()));
     }
     Ok(())
-}
-
-/// The ways in which the file may differ from what the operator expects.
-fn warnings(report: &Value, realm: &str, wanted: Wanted<'_>) -> Vec<String> {
-    let (omitted, mut warnings) = (omitted(report, realm, wanted), Vec::new());
-    if !omitted.is_empty() {
-        warnings.push(format!("not in the file, though the realm has such records: {}", omitted.join(", ")));
-    }
-    let Some(later) = report.get("later_restrictions").and_then(|all| all.get(realm.to_ascii_lowercase())) else {
-        return warnings;
-    };
-    let repeated: Vec<&str> = list(later, "repeated").iter().filter_map(Value::as_str).collect();
-    if !repeated.is_empty() {
-        warnings.push(format!(
-            "these later revocations in the realm are repeated and may affect the file, unless --leave-out names \
-             their author:\n{}",
-            repeated.join("\n")
-        ));
-    }
-    if let Some(count) = later.get("reverted").and_then(Value::as_u64).filter(|count| *count > 0) {
-        warnings.push(format!(
-            "later changes that narrowed access in the realm and are not repeated: {count}. An import may undo some of \
-             them; woad restore lists them, with the same --until and --leave-out and without --yes"
-        ));
-    }
-    warnings
-}
-
-/// The kinds of records that belong to users or groups and are not extracted, as the restore has reported them.
-fn omitted(report: &Value, realm: &str, wanted: Wanted<'_>) -> Vec<String> {
-    let of_realm = report.get("extract_omissions").and_then(|all| all.get(realm.to_ascii_lowercase()));
-    let kind = if matches!(wanted, Wanted::Group(_)) { "group" } else { "user" };
-    of_realm.iter().flat_map(|of_realm| list(of_realm, kind)).filter_map(Value::as_str).map(str::to_owned).collect()
 }
 
 /// Whether the person that is wanted was deleted since.

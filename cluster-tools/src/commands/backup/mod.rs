@@ -2,6 +2,7 @@
 
 mod create;
 mod extract;
+mod extract_warnings;
 mod key;
 mod list;
 mod prune;

@@ -1,14 +1,16 @@
 //! The facts about which `woadctl backup extract` warns: tables that it leaves out, and access that was narrowed later.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use raft_store_core::{Abort, View};
 use serde::Serialize;
 
 use super::lifecycle::OnExtract;
-use super::{Kind, RestorePlan, Withdrawal, summary};
-use crate::realm;
+use super::restriction::LEFT_OUT;
+use super::{Kind, Object, RestorePlan, Withdrawal};
+use crate::ids::{GroupId, RealmId, UserId};
 use crate::tables::LIFECYCLES;
+use crate::{group, realm};
 
 /// The names of the tables that have records in a realm which an extract does not write.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
@@ -41,33 +43,79 @@ pub fn extract_omissions(view: &View<'_>) -> Result<BTreeMap<String, ExtractOmis
     Ok(all)
 }
 
-/// The revocations that change records which an extract writes. It reports deleted users separately.
-const EXTRACTED_KINDS: [Kind; 7] =
-    [Kind::Suspension, Kind::EndTime, Kind::Administrator, Kind::Reader, Kind::Member, Kind::Manager, Kind::Identity];
-
-/// The changes that narrowed access in a realm after the restore point.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
-pub struct LaterRestrictions {
-    /// The revocations that are repeated and can change an extract: a line for each kind, with its count and authors.
-    pub repeated: Vec<String>,
-    /// The number of changes that are not repeated.
-    pub reverted: usize,
+/// A change after the restore point that narrowed one user's access, in records that an extract writes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct LaterRestriction {
+    /// The realm's id.
+    pub realm: String,
+    /// The user's id.
+    pub user: String,
+    /// The group's id, if the change is about a membership or a manager.
+    pub group: Option<String>,
+    /// The change, with its author if that is known.
+    pub change: String,
+    /// Whether the restore repeats it.
+    pub repeated: bool,
 }
 
-/// The later restrictions of each realm that has any, by its id.
-#[must_use]
-pub fn later_restrictions(plan: &RestorePlan) -> BTreeMap<String, LaterRestrictions> {
-    let mut repeated: BTreeMap<&str, Vec<Withdrawal>> = BTreeMap::new();
-    for withdrawal in plan.withdrawals.iter().filter(|withdrawal| EXTRACTED_KINDS.contains(&withdrawal.kind)) {
-        repeated.entry(&withdrawal.realm).or_default().push(withdrawal.clone());
+/// The later restrictions in all realms. `past` is the state at the restore point.
+///
+/// # Errors
+/// When storage fails.
+pub fn later_restrictions(past: &View<'_>, plan: &RestorePlan) -> Result<Vec<LaterRestriction>, Abort> {
+    let mut all = Vec::new();
+    for withdrawal in plan.withdrawals.iter() {
+        all.extend(describe(past, withdrawal, true)?);
     }
-    let mut all: BTreeMap<String, LaterRestrictions> = BTreeMap::new();
-    for (realm, withdrawals) in repeated {
-        all.entry(realm.to_owned()).or_default().repeated =
-            summary(&withdrawals).to_string().lines().map(str::to_owned).collect();
+    for withdrawal in plan.withdrawals.left_out() {
+        all.extend(describe(past, withdrawal, false)?);
     }
-    for restriction in plan.reverted.iter().filter(|restriction| !restriction.realm.is_empty()) {
-        all.entry(restriction.realm.clone()).or_default().reverted += 1;
+    let unwritten = LIFECYCLES.iter().filter(|table| table.on_extract() != OnExtract::Written);
+    let skipped: BTreeSet<&str> = unwritten.map(|table| table.name()).chain([LEFT_OUT]).collect();
+    for restriction in plan.reverted.iter().filter(|restriction| !skipped.contains(restriction.table)) {
+        all.extend(restriction.user.as_ref().map(|(user, _)| LaterRestriction {
+            realm: restriction.realm.clone(),
+            user: user.to_string(),
+            group: restriction.group.map(|group| group.to_string()),
+            change: restriction.change.clone(),
+            repeated: false,
+        }));
     }
-    all
+    Ok(all)
+}
+
+/// The entries for a revocation: one for each of its groups, and none if it can't change an extract.
+fn describe(past: &View<'_>, withdrawal: &Withdrawal, repeated: bool) -> Result<Vec<LaterRestriction>, Abort> {
+    let Ok(realm) = RealmId::parse(&withdrawal.realm) else { return Ok(Vec::new()) };
+    let change = match withdrawal.kind {
+        Kind::Suspension => "suspended",
+        Kind::Deletion if repeated => "deleted",
+        Kind::Deletion => "deleted, but written as before the deletion",
+        Kind::EndTime => "account end date brought forward",
+        Kind::Administrator => "administrator role revoked",
+        Kind::Reader => "reader role revoked",
+        Kind::Identity => "certificate, SSH key or linked account removed",
+        Kind::Member => "removed from",
+        Kind::Manager => "removed as manager of",
+        _ => return Ok(Vec::new()),
+    };
+    let entry = |user: UserId, group: Option<GroupId>, change: &str| LaterRestriction {
+        realm: realm.to_string(),
+        user: user.to_string(),
+        group: group.map(|group| group.to_string()),
+        change: format!("{change} (by {})", withdrawal.author),
+        repeated,
+    };
+    let (user, groups) = match &withdrawal.object {
+        Object::User(user) => return Ok(vec![entry(*user, None, change)]),
+        Object::Member(of) => (of.0, of.1.clone()),
+        Object::Manager(of) => (of.1, vec![of.0]),
+        _ => return Ok(Vec::new()),
+    };
+    let mut entries = Vec::new();
+    for id in groups {
+        entries
+            .extend(group::full_name(past, &realm, id)?.map(|name| entry(user, Some(id), &format!("{change} {name}"))));
+    }
+    Ok(entries)
 }

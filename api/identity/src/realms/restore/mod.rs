@@ -87,7 +87,7 @@ pub use chains::withdrawals_since;
 pub use collect::{Collector, ShippedEvent, withdrawals};
 pub use end_date_search::{EndDate, EndDates, hold_end_dates};
 pub use end_dates::{HeldDatesOfUser, HeldEndDate, HeldEndDates, HeldError, apply_held, count_held, drop_held};
-pub use extract::{ExtractOmissions, LaterRestrictions, extract_omissions, later_restrictions};
+pub use extract::{ExtractOmissions, LaterRestriction, extract_omissions, later_restrictions};
 pub use incarnation_tag::{IncarnationTag, IncarnationTags, tag_incarnation};
 pub use inventory::{Inventory, inventory};
 pub use kind::{Kind, restricting_events};

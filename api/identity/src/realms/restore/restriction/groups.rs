@@ -83,7 +83,7 @@ pub(crate) fn membership(states: &Comparison<'_>, change: &RowChange<Memberships
         }
         _ => return Ok(None),
     };
-    Ok(Some(Narrowing::of_user(*user, what)))
+    Ok(Some(Narrowing { group: Some(*group), ..Narrowing::of_user(*user, what) }))
 }
 
 pub(crate) fn organisation(states: &Comparison<'_>, change: &RowChange<Organisations>) -> ComparisonResult {

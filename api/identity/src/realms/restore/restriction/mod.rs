@@ -27,11 +27,11 @@ pub use record::{
 
 use super::kind::Kind;
 use super::withdrawal::{Object, Withdrawals};
-use crate::ids::{RealmId, UserId};
+use crate::ids::{GroupId, RealmId, UserId};
 use crate::role::Holder;
 
 /// The heading of revocations that `--leave-out` has excluded, in place of a table's name.
-const LEFT_OUT: &str = "left out";
+pub(super) const LEFT_OUT: &str = "left out";
 /// The same for changes before a deletion.
 const DELETED: &str = "deleted users and clients";
 
@@ -44,6 +44,8 @@ pub struct Restriction {
     pub table: &'static str,
     /// The user whose access was narrowed, and their user name. Only the id is stored.
     pub user: Option<(UserId, String)>,
+    /// The group, if a membership was changed. It is not stored.
+    pub group: Option<GroupId>,
     /// The change, as one line without personal data.
     pub change: String,
 }
@@ -51,16 +53,17 @@ pub struct Restriction {
 /// The result of comparing one record.
 pub(crate) struct Narrowing {
     user: Option<UserId>,
+    group: Option<GroupId>,
     change: String,
 }
 
 impl Narrowing {
     pub(super) fn new(change: impl Into<String>) -> Self {
-        Self { user: None, change: change.into() }
+        Self { user: None, group: None, change: change.into() }
     }
 
     pub(super) fn of_user(user: UserId, change: impl Into<String>) -> Self {
-        Self { user: Some(user), change: change.into() }
+        Self { user: Some(user), group: None, change: change.into() }
     }
 }
 
@@ -102,7 +105,10 @@ pub(super) fn left_out(states: &Comparison<'_>, withdrawals: &Withdrawals) -> Re
                     realm.iter().flat_map(|realm| of.1.iter().map(move |group| states.group_name(realm, *group)));
                 Narrowing::of_user(of.0, format!("{kind} of {}", names.collect::<Result<Vec<_>, _>>()?.join(", ")))
             }
-            Object::Manager(of) => Narrowing::of_user(of.1, format!("{kind} of group {}", of.0)),
+            Object::Manager(of) => {
+                let name = realm.as_ref().map(|realm| states.group_name(realm, of.0)).transpose()?;
+                Narrowing::of_user(of.1, format!("{kind} of {}", name.unwrap_or_default()))
+            }
             object => Narrowing::new(format!("{kind} {object}")),
         };
         let narrowing = Narrowing { change: format!("not repeated: {}", narrowing.change), ..narrowing };

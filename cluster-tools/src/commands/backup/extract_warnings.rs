@@ -1,0 +1,80 @@
+//! The ways in which an extracted file may differ from what the operator expects.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use serde_json::Value;
+
+use crate::admin::{Admin, Call};
+use crate::failure::Failure;
+use crate::table::{cell, list};
+use crate::transfer::{ExtractSummary, Wanted};
+
+const REPEATED: &str = "these later revocations are applied to the file, unless --leave-out names their author";
+const NOT_REPEATED: &str = "these later restrictions are not applied to the file. An import brings back the users, memberships \
+    and managers that are missing, and does not change existing ones";
+
+/// The warnings about a file, from the restored copy and the report of its restore.
+pub(super) async fn warnings(
+    copy: &Admin,
+    report: &Value,
+    realm: &str,
+    wanted: Wanted<'_>,
+    file: &ExtractSummary,
+) -> Result<Vec<String>, Failure> {
+    let realm = realm.to_ascii_lowercase();
+    let kind = if matches!(wanted, Wanted::Group(_)) { "group" } else { "user" };
+    let omissions = report.get("extract_omissions").and_then(|all| all.get(&realm));
+    let omitted: Vec<&str> =
+        omissions.iter().flat_map(|of_realm| list(of_realm, kind)).filter_map(Value::as_str).collect();
+    let mut warnings = Vec::new();
+    if !omitted.is_empty() {
+        warnings.push(format!("not in the file, though the realm has such records: {}", omitted.join(", ")));
+    }
+    for (repeated, heading) in [(true, REPEATED), (false, NOT_REPEATED)] {
+        let mut users: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+        for entry in list(report, "later_restrictions") {
+            if cell(entry, "realm") == realm
+                && is_repeated(entry) == repeated
+                && affects(entry, wanted, file)
+                && let Some(name) = user_name(copy, &realm, &cell(entry, "user"), file).await?
+            {
+                users.entry(cell(entry, "change")).or_default().insert(name);
+            }
+        }
+        let line = |(change, names): (String, BTreeSet<String>)| {
+            let names: Vec<String> = names.into_iter().collect();
+            format!("{:>8}  {change}: {}", names.len(), names.join(", "))
+        };
+        let lines: Vec<String> = users.into_iter().map(line).collect();
+        if !lines.is_empty() {
+            warnings.push(format!("{heading}:\n{}", lines.join("\n")));
+        }
+    }
+    Ok(warnings)
+}
+
+fn is_repeated(entry: &Value) -> bool {
+    entry.get("repeated") == Some(&Value::Bool(true))
+}
+
+/// Whether a restriction is about a record that is in the file, or would be there if the restriction were not repeated.
+fn affects(entry: &Value, wanted: Wanted<'_>, file: &ExtractSummary) -> bool {
+    let user = cell(entry, "user");
+    let is_written = file.user_names.contains_key(&user);
+    match (wanted, entry.get("group").and_then(Value::as_str)) {
+        (Wanted::Group(_), Some(group)) => file.group_ids.contains(group) && (is_written || is_repeated(entry)),
+        _ => is_written || (is_repeated(entry) && file.left_out.contains(&user)),
+    }
+}
+
+/// `None` for a user who was erased, or created after the restore point.
+async fn user_name(copy: &Admin, realm: &str, id: &str, file: &ExtractSummary) -> Result<Option<String>, Failure> {
+    if let Some(name) = file.user_names.get(id) {
+        return Ok(Some(name.clone()));
+    }
+    match copy.call(Call::ask(&woad_wire::user::SHOW, &[realm, id])).await {
+        Ok(user) => Ok(Some(cell(&user, "user_name"))),
+        Err(failure) if failure.is_kind("no-such-user") => Ok(None),
+        Err(failure) => Err(failure),
+    }
+}
