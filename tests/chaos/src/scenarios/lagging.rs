@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use anyhow::Result;
+use anyhow::{Context as _, Result};
 use woad_tests::eventually;
 
 use crate::act::Act;
@@ -11,6 +11,8 @@ use crate::scenario::Row;
 use crate::verdict::Must as _;
 use crate::world::Stage;
 
+/// Longer than the keep-alive interval and timeout of a peer connection together.
+const DISCONNECTS: Duration = Duration::from_secs(5);
 const PURGES: Duration = Duration::from_secs(60);
 const INSTALLS: Duration = Duration::from_secs(20);
 
@@ -25,9 +27,13 @@ pub(super) const ROWS: &[Row] = &[Row {
 impl Act {
     /// Stops a follower until the others have purged what it would need.
     pub(crate) async fn fall_behind(&mut self, place: usize) -> Result<()> {
-        let last = self.node(place)?.figure("last_log").await?;
         self.node(place)?.pause()?;
-        let others = self.others(place);
+        // Entries reach the follower's socket buffer until the leader closes the connection, and it may append them when it wakes.
+        tokio::time::sleep(DISCONNECTS).await;
+        let (others, mut last) = (self.others(place), 0);
+        for other in &others {
+            last = last.max(self.node(*other)?.figure("last_log").await?);
+        }
         let purged = async || {
             for other in &others {
                 self.node(*other).ok()?.figure("purged").await.ok().filter(|purged| *purged > last)?;
@@ -41,7 +47,11 @@ impl Act {
     pub(crate) async fn installed(&mut self, place: usize, before: f64) -> Result<()> {
         let look =
             async || self.metric(place, "woad_snapshot_installs_total").await.ok().filter(|count| *count > before);
-        eventually("a snapshot is installed", INSTALLS, look).await.must("I14", "catching up by snapshot")?;
+        let installed = eventually("a snapshot is installed", INSTALLS, look).await;
+        let status = self.node(place)?.status().await.unwrap_or_default();
+        installed
+            .with_context(|| format!("the follower's status is {status}"))
+            .must("I14", "catching up by snapshot")?;
         self.activated(1);
         Ok(())
     }
