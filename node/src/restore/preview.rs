@@ -153,7 +153,7 @@ mod tests {
             realm: "vo".into(),
             table,
             user: None,
-            group: None,
+            extract_scope: woad_identity::restore::ExtractScope::Nothing,
             change: change.into(),
         };
         let reverted = [one("groups", "first"), one("groups", "second"), one("clients", "third")];

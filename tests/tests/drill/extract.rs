@@ -103,7 +103,7 @@ async fn members_of_a_group_with_a_role_return_only_if_their_removal_is_left_out
         let warnings = String::from_utf8(output.stderr)?;
         ensure!(output.status.success(), "{warnings}");
         ensure!(
-            warnings.contains(&format!("1  removed from physics/muons (by operator {author}): anna")),
+            warnings.contains(&format!("1  removed from physics/muons (by operator {author}); users: anna")),
             "{warnings}"
         );
         ensure!(warnings.contains("are applied to the file") == options.is_empty(), "{warnings}");
@@ -118,7 +118,7 @@ async fn members_of_a_group_with_a_role_return_only_if_their_removal_is_left_out
     let extract = ["backup", "extract", "--user", "ben", "--until", &before, "--to", "-"];
     let output = world.on_backups(&extract, &[]).await?;
     let warnings = String::from_utf8(output.stderr)?;
-    ensure!(output.status.success() && warnings.contains("1  removed from chemistry: ben"), "{warnings}");
+    ensure!(output.status.success() && warnings.contains("1  removed from chemistry; users: ben"), "{warnings}");
     ensure!(!warnings.contains("anna"), "{warnings}");
     world.cluster.finish().await
 }

@@ -9,6 +9,8 @@ use crate::failure::Failure;
 use crate::table::{cell, list};
 use crate::transfer::{ExtractSummary, Wanted};
 
+/// The most users that one line names, so that an emptied group does not bury the other warnings.
+const MAX_NAMES: usize = 20;
 const REPEATED: &str = "these later revocations are applied to the file, unless --leave-out names their author";
 const NOT_REPEATED: &str = "these later restrictions are not applied to the file. An import brings back the users, memberships \
     and managers that are missing, and does not change existing ones";
@@ -41,16 +43,21 @@ pub(super) async fn warnings(
                 users.entry(cell(entry, "change")).or_default().insert(name);
             }
         }
-        let line = |(change, names): (String, BTreeSet<String>)| {
-            let names: Vec<String> = names.into_iter().collect();
-            format!("{:>8}  {change}: {}", names.len(), names.join(", "))
-        };
-        let lines: Vec<String> = users.into_iter().map(line).collect();
+        let lines: Vec<String> = users.iter().map(|(change, names)| format_line(change, names)).collect();
         if !lines.is_empty() {
             warnings.push(format!("{heading}:\n{}", lines.join("\n")));
         }
     }
     Ok(warnings)
+}
+
+fn format_line(change: &str, names: &BTreeSet<String>) -> String {
+    let shown: Vec<&str> = names.iter().take(MAX_NAMES).map(String::as_str).collect();
+    let rest = match names.len() - shown.len() {
+        0 => String::new(),
+        count => format!(" and {count} more"),
+    };
+    format!("{:>8}  {change}; users: {}{rest}", names.len(), shown.join(", "))
 }
 
 fn is_repeated(entry: &Value) -> bool {
@@ -76,5 +83,18 @@ async fn user_name(copy: &Admin, realm: &str, id: &str, file: &ExtractSummary) -
         Ok(user) => Ok(Some(cell(&user, "user_name"))),
         Err(failure) if failure.is_kind("no-such-user") => Ok(None),
         Err(failure) => Err(failure),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_line_counts_all_users_and_names_the_first_twenty() {
+        let line = |count: usize| format_line("suspended", &(0..count).map(|n| format!("u{n:03}")).collect());
+        assert_eq!(line(2), "       2  suspended; users: u000, u001");
+        assert!(line(20).ends_with("u018, u019"), "{}", line(20));
+        assert!(line(200).starts_with("     200  ") && line(200).ends_with("u019 and 180 more"), "{}", line(200));
     }
 }

@@ -6,8 +6,7 @@ use raft_store_core::{Abort, View};
 use serde::Serialize;
 
 use super::lifecycle::OnExtract;
-use super::restriction::LEFT_OUT;
-use super::{Kind, Object, RestorePlan, Withdrawal};
+use super::{ExtractScope, Kind, Object, RestorePlan, Withdrawal};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::tables::LIFECYCLES;
 use crate::{group, realm};
@@ -71,14 +70,20 @@ pub fn later_restrictions(past: &View<'_>, plan: &RestorePlan) -> Result<Vec<Lat
         all.extend(describe(past, withdrawal, false)?);
     }
     let unwritten = LIFECYCLES.iter().filter(|table| table.on_extract() != OnExtract::Written);
-    let skipped: BTreeSet<&str> = unwritten.map(|table| table.name()).chain([LEFT_OUT]).collect();
+    let skipped: BTreeSet<&str> = unwritten.map(|table| table.name()).collect();
     for restriction in plan.reverted.iter().filter(|restriction| !skipped.contains(restriction.table)) {
-        all.extend(restriction.user.as_ref().map(|(user, _)| LaterRestriction {
+        let Some((user, _)) = &restriction.user else { continue };
+        let groups = match &restriction.extract_scope {
+            ExtractScope::Nothing => continue,
+            ExtractScope::User | ExtractScope::AppliedToUser => vec![None],
+            ExtractScope::Memberships(groups) => groups.iter().map(|group| Some(group.to_string())).collect(),
+        };
+        all.extend(groups.into_iter().map(|group| LaterRestriction {
             realm: restriction.realm.clone(),
             user: user.to_string(),
-            group: restriction.group.map(|group| group.to_string()),
+            group,
             change: restriction.change.clone(),
-            repeated: false,
+            repeated: restriction.extract_scope == ExtractScope::AppliedToUser,
         }));
     }
     Ok(all)

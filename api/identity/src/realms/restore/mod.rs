@@ -98,8 +98,8 @@ pub use plan::{HeldDeadlines, RestorePlan};
 pub use refresh_tokens::{UsedFamilies, take_refresh_families};
 pub use repeat::repeat;
 pub use restriction::{
-    NamedRestriction, Restriction, RevertedKey, RevertedRestriction, RevertedRestrictions, acknowledge_reverted,
-    count_reverted, list_reverted,
+    ExtractScope, NamedRestriction, Restriction, RevertedKey, RevertedRestriction, RevertedRestrictions,
+    acknowledge_reverted, count_reverted, list_reverted,
 };
 pub use retention::keep_audit_events;
 pub use rewrite::LOGIN;

@@ -92,7 +92,7 @@ impl<'a> Comparison<'a> {
         &self,
         realm: Option<&RealmId>,
         table: &'static str,
-        Narrowing { user, group, change }: Narrowing,
+        Narrowing { user, extract_scope, change }: Narrowing,
     ) -> Result<Option<Restriction>, Abort> {
         let user = match (realm, user) {
             (Some(realm), _) if !self.denials.contains_key(realm) => return Ok(None),
@@ -103,6 +103,6 @@ impl<'a> Comparison<'a> {
             _ => None,
         };
         let realm = realm.map(ToString::to_string).unwrap_or_default();
-        Ok(Some(Restriction { realm, table, user, group, change: text::one_line(&change, MAX_CHANGE) }))
+        Ok(Some(Restriction { realm, table, user, extract_scope, change: text::one_line(&change, MAX_CHANGE) }))
     }
 }

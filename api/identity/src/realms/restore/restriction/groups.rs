@@ -2,7 +2,7 @@
 
 use raft_store_core::{Abort, Read as _};
 
-use super::{Comparison, ComparisonResult, Narrowing, joined, verb};
+use super::{Comparison, ComparisonResult, ExtractScope, Narrowing, joined, verb};
 use crate::app_role::{Assignments, Catalogues, Proposals, RoleCatalogues, RoleName, held};
 use crate::group::{self, Groups, Memberships};
 use crate::group_request::{GroupRequestState, GroupRequests};
@@ -83,7 +83,7 @@ pub(crate) fn membership(states: &Comparison<'_>, change: &RowChange<Memberships
         }
         _ => return Ok(None),
     };
-    Ok(Some(Narrowing { group: Some(*group), ..Narrowing::of_user(*user, what) }))
+    Ok(Some(Narrowing::of_user(*user, what).with_scope(ExtractScope::Memberships(vec![*group]))))
 }
 
 pub(crate) fn organisation(states: &Comparison<'_>, change: &RowChange<Organisations>) -> ComparisonResult {

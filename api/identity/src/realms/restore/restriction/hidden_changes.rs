@@ -9,13 +9,18 @@ use std::sync::Arc;
 use raft_store_core::{Abort, Read as _, View};
 use serde_json::Value;
 
-use super::{Comparison, DELETED, LEFT_OUT, Narrowing, Restriction};
+use super::{Comparison, DELETED, ExtractScope, LEFT_OUT, Narrowing, Restriction};
 use crate::app_role::RoleName;
 use crate::event::Said;
 use crate::group::Memberships;
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
 use crate::restore::withdrawal::{Object, Withdrawals};
 use crate::{client, group, user};
+
+/// The topic of changes to a user's second factors.
+const FACTORS: &str = "factors";
+/// The topic of changes to a user's memberships.
+const MEMBERSHIPS: &str = "memberships";
 
 /// Prefixes of the events that change a realm's policies or settings, and the names of what they change.
 const REALM_TOPICS: [(&str, &str); 11] = [
@@ -41,8 +46,10 @@ pub(in crate::realms::restore) struct AuditedChange {
     topic: &'static str,
     /// One line without personal data.
     description: String,
-    /// The group, if the change removed the user from one.
-    removed_from: Option<GroupId>,
+    /// The group that the event names, if it changed a membership.
+    group: Option<GroupId>,
+    /// Whether the change removed that membership, or one of the user's identities.
+    is_removal: bool,
 }
 
 /// The names of the fields that an update changed. Their values may be personal data.
@@ -86,7 +93,7 @@ impl AuditedChange {
                 (user(object), "record", "certificates, SSH keys or linked accounts changed".to_owned())
             }
             "user.add_factor" | "user.remove_factor" | "user.use_recovery_code" => {
-                (user(object), "factors", "second factors changed".to_owned())
+                (user(object), FACTORS, "second factors changed".to_owned())
             }
             // One topic for all groups: a change in one group also changes memberships above or below it.
             what @ ("group.add_member" | "group.remove_member") => {
@@ -95,7 +102,7 @@ impl AuditedChange {
                 let name = name.flatten().unwrap_or_else(|| "a later group".to_owned());
                 let verb =
                     if what == "group.remove_member" { "removed from" } else { "added to, or given other dates in," };
-                (member, "memberships", format!("{verb} {name}"))
+                (member, MEMBERSHIPS, format!("{verb} {name}"))
             }
             what => match REALM_TOPICS.into_iter().find(|(prefix, _)| what.starts_with(prefix)) {
                 Some((_, topic)) => (Some(Object::Realm), topic, format!("{topic} {object} changed")),
@@ -103,9 +110,33 @@ impl AuditedChange {
             },
         };
         let Some(subject) = subject else { return Ok(None) };
-        let removed_from = GroupId::parse(object).ok().filter(|_| event.what == "group.remove_member");
-        Ok(exists(past, realm, &subject)?.then_some(Self { subject, topic, description, removed_from }))
+        let group = GroupId::parse(object).ok().filter(|_| topic == MEMBERSHIPS);
+        let is_removal = matches!(&*event.what, "group.remove_member" | "user.unlink_identity");
+        Ok(exists(past, realm, &subject)?.then_some(Self { subject, topic, description, group, is_removal }))
     }
+
+    fn extract_scope(&self, states: &Comparison<'_>, realm: &RealmId, user: UserId) -> Result<ExtractScope, Abort> {
+        let Some(changed) = self.group else {
+            // `removed_credentials` reports the identities that a deleted user loses.
+            let is_reported = self.is_removal && !states.has_user(realm, user)?;
+            return Ok(if self.topic == FACTORS || is_reported { ExtractScope::Nothing } else { ExtractScope::User });
+        };
+        let mut groups = Vec::new();
+        for membership in group::memberships_of(states.past, realm, user)? {
+            let held = membership.key.2;
+            // A group may have been moved before or after the change.
+            if may_be_nested(states.past, realm, changed, held)? || may_be_nested(states.last, realm, changed, held)? {
+                groups.push(held);
+            }
+        }
+        Ok(ExtractScope::Memberships(groups))
+    }
+}
+
+/// Whether two groups are the same or one contains the other; also true if one of them is not in this state.
+fn may_be_nested(view: &View<'_>, realm: &RealmId, one: GroupId, other: GroupId) -> Result<bool, Abort> {
+    let names = group::full_name(view, realm, one)?.zip(group::full_name(view, realm, other)?);
+    Ok(names.is_none_or(|(one, other)| one.split('/').zip(other.split('/')).all(|(one, other)| one == other)))
 }
 
 /// The memberships that the restore removes again, so that their removal is not reverted.
@@ -161,12 +192,18 @@ impl ChangeHistories {
                 (DELETED, "before the deletion", history.iter().map(|(_, change)| change).collect())
             };
             let is_repeated = |group| repeated.contains(&(realm.clone(), subject.clone(), group));
-            let reverted = hidden.into_iter().filter(|change| !change.removed_from.is_some_and(is_repeated));
-            for change in reverted.map(|change| &change.description).collect::<BTreeSet<_>>() {
+            let reverted =
+                hidden.into_iter().filter(|change| !(change.is_removal && change.group.is_some_and(is_repeated)));
+            for (description, change) in
+                reverted.map(|change| (&change.description, change)).collect::<BTreeMap<_, _>>()
+            {
+                let line = format!("{cause}: {description}");
                 let narrowing = match subject {
-                    Object::User(id) => Narrowing::of_user(*id, format!("{cause}: {change}")),
-                    Object::Client(id) => Narrowing::new(format!("client {id}: {cause}: {change}")),
-                    _ => Narrowing::new(format!("{cause}: {change}")),
+                    Object::User(id) => {
+                        Narrowing::of_user(*id, line).with_scope(change.extract_scope(states, realm, *id)?)
+                    }
+                    Object::Client(id) => Narrowing::new(format!("client {id}: {line}")),
+                    _ => Narrowing::new(line),
                 };
                 found.extend(states.restriction(Some(realm), heading, narrowing)?);
             }

@@ -31,7 +31,7 @@ use crate::ids::{GroupId, RealmId, UserId};
 use crate::role::Holder;
 
 /// The heading of revocations that `--leave-out` has excluded, in place of a table's name.
-pub(super) const LEFT_OUT: &str = "left out";
+const LEFT_OUT: &str = "left out";
 /// The same for changes before a deletion.
 const DELETED: &str = "deleted users and clients";
 
@@ -44,26 +44,43 @@ pub struct Restriction {
     pub table: &'static str,
     /// The user whose access was narrowed, and their user name. Only the id is stored.
     pub user: Option<(UserId, String)>,
-    /// The group, if a membership was changed. It is not stored.
-    pub group: Option<GroupId>,
+    /// Which extracts warn about it. It is not stored.
+    pub extract_scope: ExtractScope,
     /// The change, as one line without personal data.
     pub change: String,
+}
+
+/// The records of an extracted file that a restriction concerns, provided that extracts write its table.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ExtractScope {
+    /// No extract warns about it.
+    Nothing,
+    /// The user's record.
+    User,
+    /// The user's record, which the extract writes with the change applied.
+    AppliedToUser,
+    /// The user's memberships in these groups.
+    Memberships(Vec<GroupId>),
 }
 
 /// The result of comparing one record.
 pub(crate) struct Narrowing {
     user: Option<UserId>,
-    group: Option<GroupId>,
+    extract_scope: ExtractScope,
     change: String,
 }
 
 impl Narrowing {
     pub(super) fn new(change: impl Into<String>) -> Self {
-        Self { user: None, group: None, change: change.into() }
+        Self { user: None, extract_scope: ExtractScope::Nothing, change: change.into() }
     }
 
     pub(super) fn of_user(user: UserId, change: impl Into<String>) -> Self {
-        Self { user: Some(user), group: None, change: change.into() }
+        Self { user: Some(user), extract_scope: ExtractScope::User, change: change.into() }
+    }
+
+    fn with_scope(self, extract_scope: ExtractScope) -> Self {
+        Self { extract_scope, ..self }
     }
 }
 
@@ -112,7 +129,8 @@ pub(super) fn left_out(states: &Comparison<'_>, withdrawals: &Withdrawals) -> Re
             object => Narrowing::new(format!("{kind} {object}")),
         };
         let narrowing = Narrowing { change: format!("not repeated: {}", narrowing.change), ..narrowing };
-        found.extend(states.restriction(realm.as_ref(), LEFT_OUT, narrowing)?);
+        // An extract describes these revocations itself, with their authors.
+        found.extend(states.restriction(realm.as_ref(), LEFT_OUT, narrowing.with_scope(ExtractScope::Nothing))?);
     }
     Ok(found)
 }
@@ -128,10 +146,13 @@ pub(super) fn removed_credentials(
         if let (Ok(realm), Object::User(id)) = (RealmId::parse(realm), object)
             && !states.has_user(&realm, *id)?
         {
-            let what = if kind == Kind::Password { "a password" } else { "certificates, SSH keys and linked accounts" };
+            let (what, scope) = match kind {
+                Kind::Password => ("a password", ExtractScope::Nothing),
+                _ => ("certificates, SSH keys and linked accounts", ExtractScope::AppliedToUser),
+            };
             let narrowing =
                 Narrowing::of_user(*id, format!("returns without {what}, after a change before the deletion"));
-            found.extend(states.restriction(Some(&realm), DELETED, narrowing)?);
+            found.extend(states.restriction(Some(&realm), DELETED, narrowing.with_scope(scope))?);
         }
     }
     Ok(found)
@@ -156,6 +177,7 @@ pub(super) fn distrusted_credentials(
             }
             (client, _) => Narrowing::new(format!("client {client}: {REASON} its credentials, so they are removed")),
         };
+        let narrowing = narrowing.with_scope(ExtractScope::Nothing);
         found.extend(states.restriction(RealmId::parse(realm).ok().as_ref(), LEFT_OUT, narrowing)?);
     }
     Ok(found)
