@@ -35,16 +35,18 @@ impl Seen {
             // The node is starting, and Raft has not said yet what it found stored.
             return None;
         }
-        let highest = self.terms.entry(node).or_insert(term);
+        let state = status.get("state").and_then(Value::as_str).unwrap_or_default();
+        let highest = self.terms.entry(node).or_default();
         if term < *highest {
             self.found
                 .push(Violation::new("I13", format!("the term of node {node} went from {highest} back to {term}")));
         }
-        *highest = term.max(*highest);
+        // When Raft stops because it cannot save a vote, it reports the term of that vote, which it never acted on.
+        if state != "stopped" {
+            *highest = term.max(*highest);
+        }
         // A node that leads names itself.
-        let leads =
-            status.get("state").and_then(Value::as_str).is_some_and(|state| state.eq_ignore_ascii_case("leader"));
-        if leads && figure("leader") == Some(node) {
+        if state == "leader" && figure("leader") == Some(node) {
             let own_entry = *self.elected.entry((term, node)).or_insert(figure("last_log")?);
             if figure("applied")? >= own_entry {
                 let leader = *self.leaders.entry(term).or_insert(node);
@@ -129,6 +131,12 @@ mod tests {
         assert_eq!(found(&[(1, 2, "follower", 10), (1, 1, "follower", 10)]), 1);
         assert_eq!(found(&[(1, 1, "leader", 10), (2, 1, "leader", 10)]), 1);
         assert_eq!(found(&[(1, 1, "leader", 9), (2, 1, "leader", 10), (1, 1, "leader", 10)]), 1);
+    }
+
+    #[test]
+    fn a_node_may_lose_a_term_that_it_reported_only_after_stopping() {
+        assert_eq!(found(&[(1, 2, "follower", 10), (1, 3, "stopped", 10), (1, 2, "follower", 10)]), 0);
+        assert_eq!(found(&[(1, 2, "follower", 10), (1, 3, "stopped", 10), (1, 1, "follower", 10)]), 1);
     }
 
     #[test]
