@@ -125,13 +125,15 @@ pub(crate) fn finish(played: &[Played], took: Duration, part: Option<(usize, usi
     }
     let sum = |of: fn(&Figures) -> usize| played.iter().map(|played| of(&played.figures)).sum::<usize>();
     let count = |status| played.iter().filter(|played| played.verdict.status() == status).count();
-    let (passed, failed, broken) = (count(0), count(1), count(2));
+    let skipped = played.iter().filter(|played| matches!(played.verdict, Verdict::NotPossible(_))).count();
+    let (passed, failed, broken) = (count(0) - skipped, count(1), count(2));
     let (acknowledged, lost) = (sum(|figures| figures.acknowledged), sum(|figures| figures.lost));
     let (operations, histories) = (sum(|figures| figures.operations), sum(|figures| figures.histories));
     say("");
     say(&format!(
-        "{} rows in {:.0} s: {passed} pass or not possible here, {failed} fail or not exercised, {broken} broken; \
-         {operations} operations, {acknowledged} acknowledged writes, {lost} lost, {histories} histories checked",
+        "{} rows in {:.0} s: {passed} pass, {skipped} not possible here, {failed} fail or not exercised, \
+         {broken} broken; {operations} operations, {acknowledged} acknowledged writes, {lost} lost, \
+         {histories} histories checked",
         played.len(),
         took.as_secs_f64(),
     ));
