@@ -3,6 +3,7 @@
 //! The lab's own side of the bridge is never cut off: clients are where the load generator is.
 
 pub(crate) mod bandwidth;
+pub(crate) mod boot_id;
 pub(crate) mod disk;
 pub(crate) mod firewall;
 pub(crate) mod tracer;

@@ -7,6 +7,7 @@ use woad_tests::eventually;
 
 use crate::act::Act;
 use crate::cli::Profile;
+use crate::field::boot_id::BootIdOverride;
 use crate::field::disk::Disk;
 use crate::field::tracer::Tracer;
 use crate::scenario::Row;
@@ -26,14 +27,14 @@ pub(super) const ROWS: &[Row] = &[
         ids: &["F04"],
         name: "power cut of one node, then the node that led is killed",
         profile: Profile::Gate,
-        stage: Stage::Three,
+        stage: Stage::Alone,
         play: Ok(|act| Box::pin(one(act))),
     },
     Row {
         ids: &["F05"],
         name: "power cut of all nodes at once: while flushes are slow, then while they hang",
         profile: Profile::Gate,
-        stage: Stage::Three,
+        stage: Stage::Alone,
         play: Ok(|act| Box::pin(all(act))),
     },
 ];
@@ -64,6 +65,7 @@ impl Act {
             self.node_mut(*place)?.exited().await?;
         }
         self.activated(places.len());
+        let _boot_id = BootIdOverride::mount(self.field.folder())?;
         for place in places {
             self.world.disk(*place)?.power_on()?;
             self.node_mut(*place)?.start(None)?;

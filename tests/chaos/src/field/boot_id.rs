@@ -1,0 +1,36 @@
+//! A new kernel boot ID, which is how a node tells a power cut from a crash (`docs/adr/0036-a-torn-end-after-a-power-cut.md`).
+
+use std::fs;
+use std::path::Path;
+
+use anyhow::{Result, ensure};
+use woad_tests::tools::line;
+
+const BOOT_ID: &str = "/proc/sys/kernel/random/boot_id";
+/// Returns a new UUID on every read.
+const RANDOM_UUID: &str = "/proc/sys/kernel/random/uuid";
+
+/// Replaces the boot ID in the lab's mount namespace until it is dropped.
+///
+/// A node that starts meanwhile records the replacement, so its next start also counts as a reboot. Its cluster must
+/// therefore not be reused for scenarios that damage files.
+pub(crate) struct BootIdOverride(());
+
+impl BootIdOverride {
+    /// Mounts a file in `folder` that holds a random ID over the kernel's.
+    pub(crate) fn mount(folder: &Path) -> Result<Self> {
+        let (file, id) = (folder.join("boot_id"), fs::read(RANDOM_UUID)?);
+        fs::write(&file, &id)?;
+        line(&format!("mount --bind {} {BOOT_ID}", file.display()))?;
+        let mounted = Self(());
+        ensure!(fs::read(BOOT_ID)? == id, "the boot ID was not replaced");
+        Ok(mounted)
+    }
+}
+
+impl Drop for BootIdOverride {
+    fn drop(&mut self) {
+        // If this fails, the mount still ends with the namespace.
+        let _ = line(&format!("umount -l {BOOT_ID}"));
+    }
+}
