@@ -88,9 +88,15 @@ fn restore(cli: &Cli, wanted: &woad::restore::RestoreArgs) -> anyhow::Result<Exi
 fn dev(args: &dev::DevArgs) -> anyhow::Result<ExitCode> {
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build()?;
     let outcome = runtime.block_on(dev::run(args));
-    runtime.shutdown_background();
+    keep_until_exit(runtime);
     outcome?;
     Ok(ExitCode::SUCCESS)
+}
+
+/// Lets a stopped node's remaining tasks end with the process. Waiting for them would delay the exit, and shutting the runtime
+/// down would make a task that returns from `block_in_place` panic at its next timer.
+fn keep_until_exit(runtime: tokio::runtime::Runtime) {
+    std::mem::forget(runtime);
 }
 
 /// The configuration, if the node would start with it.
@@ -129,8 +135,7 @@ fn run(cli: &Cli) -> anyhow::Result<ExitCode> {
         runtime::run(config, Arc::from(store::opener()), controls).await?;
         anyhow::Ok(ExitCode::SUCCESS)
     });
-    // Nothing depends on the tasks that still run; waiting for them would only delay the exit.
-    runtime.shutdown_background();
+    keep_until_exit(runtime);
     // A slow disk must not turn a restart into an exit. What was acknowledged is flushed, as it is after a kill.
     let store_is_late =
         outcome.as_ref().is_err_and(|error| matches!(error.downcast_ref(), Some(runtime::RunError::StoreHangs)));

@@ -80,12 +80,16 @@ impl Duties {
             ($period:expr, $name:ident) => {{
                 let (this, mut ticks) = (Arc::clone(&this), every($period));
                 tokio::spawn(async move {
-                    loop {
-                        tokio::select! {
-                            () = this.stop.cancelled() => return,
-                            _ = ticks.tick() => this.$name().await,
+                    let rounds = async {
+                        loop {
+                            // A round that only blocks never yields, so cancellation is also checked between rounds.
+                            tokio::select! {
+                                () = this.stop.cancelled() => return,
+                                _ = ticks.tick() => this.$name().await,
+                            }
                         }
-                    }
+                    };
+                    this.cluster.tasks.run(rounds).await;
                 });
             }};
         }

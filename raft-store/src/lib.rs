@@ -27,10 +27,15 @@ mod defence;
 mod duties;
 mod filling;
 mod node;
+#[cfg(test)]
+#[path = "../../tests/src/ports.rs"]
+#[expect(unreachable_pub, reason = "the file is shared with the end-to-end tests")]
+mod ports;
 pub mod recovery;
 mod renewal;
 #[cfg(test)]
 mod single_node;
+mod tasks;
 mod types;
 
 /// Generated messages and services.

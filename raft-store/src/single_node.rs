@@ -1,14 +1,12 @@
 //! A cluster of one for unit tests.
 
-use std::net::TcpListener;
-
 use crate::disk::Watermarks;
 use crate::node::{Compaction, Node, Options};
 
 /// A single running node, and its data folder.
 pub(crate) async fn one_node() -> (tempfile::TempDir, Node) {
     let folder = tempfile::tempdir().unwrap();
-    let listen = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+    let listen = crate::ports::free().unwrap();
     let options = Options {
         data_dir: folder.path().to_owned(),
         peer_listen: listen,

@@ -44,6 +44,7 @@ use crate::net::{Channels, Gate, Purpose, RefusedPeers};
 use crate::origin::{Freshness, LeaderReads, Offsets, Proposer};
 use crate::proto;
 use crate::renewal::Credentials;
+use crate::tasks::TrackedTasks;
 use crate::trust::{ClusterId, ClusterKeyId, KeyringSealer};
 use crate::types::{LogId, PeerNode, Raft};
 
@@ -94,6 +95,7 @@ pub(crate) struct Cluster {
     pub(crate) new_key: parking_lot::Mutex<Option<(ClusterKeyId, tokio::time::Instant)>>,
     /// One change of membership or leadership at a time.
     pub(crate) change: tokio::sync::Mutex<()>,
+    pub(crate) tasks: TrackedTasks,
     /// The highest vote that this node has granted to others since it started.
     #[cfg(feature = "simulation")]
     pub(crate) answered: parking_lot::Mutex<Option<crate::types::Vote>>,

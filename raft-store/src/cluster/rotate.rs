@@ -299,7 +299,9 @@ impl Cluster {
         earlier.retain(|key| replaced.iter().all(|replaced| replaced.id() != key.id()));
         let earlier = replaced.into_iter().chain(earlier).collect();
         *self.new_key.lock() = Some((key.id(), Instant::now()));
-        tokio::task::block_in_place(|| self.files.store_next_key(&key)).map_err(stopped)?;
+        // This can run on the caller's runtime, and must not write after the shutdown has unlocked the data directory.
+        let stored = self.tasks.run(async { tokio::task::block_in_place(|| self.files.store_next_key(&key)) });
+        stored.await.ok_or(StoreError::Stopped)?.map_err(stopped)?;
         Ok(Fresh { held, key, given_up, earlier, wrappings, authority })
     }
 

@@ -47,6 +47,11 @@ fn stopped(error: &impl std::fmt::Display) -> Status {
 }
 
 impl PeerService {
+    /// Runs a handler that can block, so that the node's shutdown waits for it.
+    async fn tracked<T>(&self, handler: impl Future<Output = Result<T, Status>>) -> Result<T, Status> {
+        self.cluster.tasks.run(handler).await.ok_or_else(|| Status::unavailable("the node is stopping"))?
+    }
+
     /// The caller's node id, if it is a member that was not removed.
     fn member<T>(&self, request: &Request<T>) -> Result<u64, Status> {
         let info = request.extensions().get::<PeerInfo>().copied();
@@ -324,7 +329,7 @@ impl proto::peer_server::Peer for PeerService {
     async fn remove(&self, request: Request<proto::RemoveRequest>) -> Result<Response<proto::RemoveResponse>, Status> {
         self.member(&request)?;
         let request = request.into_inner();
-        let bundle = self.cluster.remove_as_leader(request.node, request.rotate).await?;
+        let bundle = self.tracked(self.cluster.remove_as_leader(request.node, request.rotate)).await?;
         Ok(Response::new(proto::RemoveResponse { bundle: bundle.map(|text| (*text).clone()).unwrap_or_default() }))
     }
 
@@ -333,14 +338,14 @@ impl proto::peer_server::Peer for PeerService {
         request: Request<proto::ClusterKeyRequest>,
     ) -> Result<Response<proto::ClusterKeyResponse>, Status> {
         let node = self.member(&request)?;
-        let answer = self.cluster.give_key(&request.into_inner())?;
+        let answer = self.tracked(async { self.cluster.give_key(request.get_ref()) }).await?;
         tracing::info!(node, "the new cluster key was given to a member");
         Ok(Response::new(answer))
     }
 
     async fn ask(&self, request: Request<proto::AskRequest>) -> Result<Response<proto::AskResponse>, Status> {
         self.member(&request)?;
-        let answer = self.cluster.answer(&request.into_inner().question);
+        let answer = self.tracked(async { Ok(self.cluster.answer(&request.get_ref().question)) }).await?;
         Ok(Response::new(proto::AskResponse { answer: answer.unwrap_or_default() }))
     }
 

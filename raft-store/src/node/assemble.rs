@@ -28,6 +28,7 @@ use crate::origin::{
     DiskAdmission, Forwarder, Freshness, InternalStore, LeaderReads, LeaderTime, Offsets, Origin, Proposer, ReadIndex,
 };
 use crate::renewal::{Credentials, Renewal};
+use crate::tasks::TrackedTasks;
 use crate::trust::keyring::DataKey;
 use crate::trust::{ClusterId, ClusterKey, KeyringSealer, NodeIdentity, PeerTls};
 use crate::types::Raft;
@@ -369,6 +370,7 @@ impl Opening {
         ));
         let of_audit = self.options.audit_observer.clone();
         let inside = Store::new(Arc::new(InternalStore(Arc::clone(&origin)))).observed_by(of_audit.clone());
+        let stop = CancellationToken::new();
         let cluster = Arc::new(Cluster {
             id: self.cluster,
             id_text,
@@ -405,10 +407,10 @@ impl Opening {
             keep_log: parking_lot::Mutex::default(),
             new_key: parking_lot::Mutex::default(),
             change: tokio::sync::Mutex::new(()),
+            tasks: TrackedTasks::new(stop.clone()),
             #[cfg(feature = "simulation")]
             answered: parking_lot::Mutex::default(),
         });
-        let stop = CancellationToken::new();
         let service = PeerService { raft: raft.clone(), gate, proposer, cluster: Arc::clone(&cluster) };
         let (members, strangers) = metrics.doors();
         let doors = Doors::new(members, strangers, Arc::clone(&cluster.refused));

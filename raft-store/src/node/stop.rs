@@ -4,10 +4,12 @@ use super::Node;
 
 /// How long the last note in the sentinel may take: two flushes.
 const LAST_NOTE: std::time::Duration = std::time::Duration::from_millis(300);
+/// How long the shutdown waits for background tasks before it logs that it does.
+const SLOW_TASKS: std::time::Duration = std::time::Duration::from_millis(500);
 
 impl Node {
-    /// Stops: Raft, then views and checkpoints, sync queue and thread, `RocksDB`'s background work, the database.
-    /// Nothing may be asked of the node afterwards.
+    /// Stops Raft, then background tasks, views and checkpoints, sync queue and thread, `RocksDB`'s background work, and
+    /// the database. Nothing may be asked of the node afterwards. This waits for the disk, so the caller sets the time limit.
     pub async fn shutdown(&self) {
         let Some(held) = self.held.lock().take() else { return };
         self.stop.cancel();
@@ -18,6 +20,10 @@ impl Node {
         let noted = tokio::time::timeout(LAST_NOTE, self.cluster.log.note_synced()).await;
         if let Ok(Err(error)) = noted {
             tracing::error!(%error, "the sentinel was not told of the last log entry");
+        }
+        if tokio::time::timeout(SLOW_TASKS, self.cluster.tasks.wait()).await.is_err() {
+            tracing::warn!("the shutdown is waiting for a background task that is blocked on a file or a program");
+            self.cluster.tasks.wait().await;
         }
         let sync = std::sync::Arc::clone(&self.sync);
         let shared = std::sync::Arc::clone(&self.cluster.shared);

@@ -1,9 +1,15 @@
 //! Stopping, starting again, and folders that must not be opened.
 
 use std::fs;
+use std::io::Write as _;
+use std::sync::{Arc, Mutex, mpsc};
+use std::time::Duration;
 
 use raft_store::{Presence, StartError, presence};
 use raft_store_core::Freshness;
+use rustix::fs::{CWD, Mode, mkfifoat};
+use tokio::sync::Notify;
+use tokio::task::block_in_place;
 
 use crate::world::{Member, another, first, free_port, get, insert, options, thing, until};
 
@@ -34,6 +40,55 @@ async fn a_stopped_member_starts_again_with_all_it_had() {
     assert!(insert(&store, 9, thing(9)).await.is_err());
 }
 
+/// Checks that the shutdown lasts until `unblock` is called, and that the member can then start at once.
+async fn assert_shutdown_waits(member: &mut Member, unblock: impl FnOnce()) {
+    {
+        let mut shutdown = std::pin::pin!(member.stop());
+        let ended_early = tokio::time::timeout(Duration::from_secs(2), &mut shutdown).await.is_ok();
+        unblock();
+        assert!(!ended_early, "the shutdown ended while a task still used the database");
+        shutdown.await;
+    }
+    member.start().await;
+    member.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn shutdown_waits_for_a_background_task_that_is_blocked_on_a_file() {
+    let mut one = first(|options| options.debug_certificate_life = Some(Duration::from_secs(3))).await;
+    // Certificate renewal reads this file. A FIFO in its place blocks the read, as a slow disk would.
+    let path = one.options.data_dir.join("ca.der");
+    let (authorities, temporary) = (fs::read(&path).unwrap(), path.with_extension("test"));
+    mkfifoat(CWD, &temporary, Mode::RUSR | Mode::WUSR).unwrap();
+    fs::rename(&temporary, &path).unwrap();
+    // Opening a FIFO returns when the reader has opened it too.
+    let mut fifo = block_in_place(|| fs::File::options().write(true).open(&path)).unwrap();
+    fs::write(&temporary, &authorities).unwrap();
+    fs::rename(&temporary, &path).unwrap();
+
+    assert_shutdown_waits(&mut one, move || fifo.write_all(&authorities).unwrap()).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn shutdown_waits_for_a_blocked_peer_request() {
+    let mut one = first(|_| {}).await;
+    let mut two = another(&one, |_| {}).await;
+    let (unblock, unblocked) = mpsc::channel::<()>();
+    let (unblocked, blocked) = (Mutex::new(unblocked), Arc::new(Notify::new()));
+    let notify_blocked = Arc::clone(&blocked);
+    two.node().control().answer_with(Arc::new(move |_| {
+        notify_blocked.notify_one();
+        block_in_place(|| unblocked.lock().unwrap().recv().unwrap_err());
+        None
+    }));
+    while tokio::time::timeout(Duration::from_millis(10), blocked.notified()).await.is_err() {
+        one.node().control().ask("version").await;
+    }
+
+    assert_shutdown_waits(&mut two, move || drop(unblock)).await;
+    one.stop().await;
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_dropped_without_a_stop_takes_nothing_down_with_it() {
     let mut one = first(|_| {}).await;
@@ -44,7 +99,7 @@ async fn a_member_dropped_without_a_stop_takes_nothing_down_with_it() {
             one.node = Some(node);
             break;
         }
-        tokio::time::sleep(std::time::Duration::from_millis(50)).await;
+        tokio::time::sleep(Duration::from_millis(50)).await;
     }
     assert!(get(&one.store(), Freshness::Local, 1).await.unwrap().is_some());
     one.stop().await;
