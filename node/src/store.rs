@@ -18,6 +18,9 @@ use zeroize::Zeroizing;
 
 use crate::config::{Config, SecretText};
 
+/// The advertised peer address of a node that stays alone. It is unreachable, so that no node can join.
+pub(crate) const NO_PEERS: &str = "127.0.0.1:1";
+
 /// The options of a store.
 #[derive(Clone, Debug)]
 pub struct Options {

@@ -2,6 +2,9 @@
 
 #![expect(clippy::unwrap_used, clippy::indexing_slicing, reason = "a test may stop at the first surprise")]
 
+#[path = "../../tests/src/ports.rs"]
+pub mod ports;
+
 use std::io::Write;
 use std::net::SocketAddr;
 use std::os::unix::fs::PermissionsExt as _;
@@ -35,7 +38,7 @@ impl Write for Lines {
 }
 
 fn free() -> SocketAddr {
-    std::net::TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap()
+    ports::free().unwrap()
 }
 
 async fn ask(mut stream: impl AsyncRead + AsyncWrite + Unpin, line: &str, head: &str, body: &str) -> (u16, Value) {

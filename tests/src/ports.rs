@@ -1,4 +1,4 @@
-//! Ports for nodes and for applications. The cluster tests of `raft-store` include this file: it needs only `std`.
+//! Ports for nodes and for applications. The tests of `raft-store` and `node` include this file: it needs only `std`.
 
 use std::io;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
@@ -8,8 +8,8 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::sync::{Mutex, PoisonError};
 
 /// Below the range from which the kernel takes ports of outgoing connections: a node that is down keeps its port, and
-/// nobody who tries to reach it is connected to himself.
-const RANGE: std::ops::Range<u16> = 12_000..31_000;
+/// nobody who tries to reach it is connected to himself. Also below the ports that `woadctl demo` takes.
+const RANGE: std::ops::Range<u16> = 12_000..20_000;
 /// Ports one process looks at before it gives up.
 const TRIES: usize = 2_000;
 /// A step that visits the whole range, so that processes with neighbouring ids don't follow each other.

@@ -34,9 +34,6 @@ use crate::config::{Config, Format, Log, Peer};
 use crate::runtime::{self, Controls};
 use crate::store;
 
-/// Nobody connects to the one member of this cluster; an address that can't be reached lets nobody join it either.
-const NO_PEERS: &str = "127.0.0.1:1";
-
 /// Warnings, and what somebody who writes an application wants to know: why a request is refused.
 const LOG: &str = "warn,woad_oauth=info,woad_pages=info,woad_frame=info,woad_http::bearer=info";
 
@@ -110,7 +107,7 @@ fn config(folder: &Folder, listen: Vec<SocketAddr>) -> Config {
     config.https.plain = true;
     config.peer = Peer {
         listen: SocketAddr::from((Ipv4Addr::LOCALHOST, 0)),
-        advertise: Some(NO_PEERS.to_owned()),
+        advertise: Some(store::NO_PEERS.to_owned()),
         ..Peer::default()
     };
     config.log = Log { level: LOG.to_owned(), format: Format::Text };

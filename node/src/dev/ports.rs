@@ -3,10 +3,23 @@
 use std::io;
 use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener};
 
+use tokio::net::TcpSocket;
+
 use super::DevError;
 
 /// Ports that are tried before giving up.
 const TRIES: usize = 20;
+
+/// Reserves a free port until the process ends. Linux assigns a bound port to no other socket, and lets the node's listener
+/// share it, because both set `SO_REUSEADDR` and this socket never listens.
+fn reserve() -> io::Result<u16> {
+    let socket = TcpSocket::new_v4()?;
+    socket.set_reuseaddr(true)?;
+    socket.bind(SocketAddr::from((Ipv4Addr::LOCALHOST, 0)))?;
+    let port = socket.local_addr()?.port();
+    std::mem::forget(socket);
+    Ok(port)
+}
 
 /// This port if it is free, or for 0 one that is.
 pub(super) fn choose(port: u16) -> Result<u16, DevError> {
@@ -15,8 +28,7 @@ pub(super) fn choose(port: u16) -> Result<u16, DevError> {
     }
     let mut last = DevError::PortTaken(0);
     for _ in 0..TRIES {
-        let drawn = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).and_then(|listener| listener.local_addr());
-        let port = drawn.map_err(|source| DevError::Port { port, source })?.port();
+        let port = reserve().map_err(|source| DevError::Port { port, source })?;
         match listeners(port) {
             Ok(_) => return Ok(port),
             Err(error) => last = error,
@@ -35,4 +47,16 @@ pub(super) fn listeners(port: u16) -> Result<Vec<SocketAddr>, DevError> {
     let (v4, v6) = (SocketAddr::from((Ipv4Addr::LOCALHOST, port)), SocketAddr::from((Ipv6Addr::LOCALHOST, port)));
     free(v4)?.map_err(|source| DevError::Port { port, source })?;
     Ok(if free(v6)?.is_ok() { vec![v4, v6] } else { vec![v4] })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_chosen_port_stays_reserved_for_the_listener() {
+        let address = SocketAddr::from((Ipv4Addr::LOCALHOST, choose(0).unwrap()));
+        assert_eq!(TcpSocket::new_v4().unwrap().bind(address).unwrap_err().kind(), io::ErrorKind::AddrInUse);
+        TcpListener::bind(address).unwrap();
+    }
 }

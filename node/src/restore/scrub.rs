@@ -7,7 +7,7 @@
 use std::cell::Cell;
 use std::fs::File;
 use std::io::{self, Read, Write};
-use std::net::{Ipv4Addr, TcpListener};
+use std::net::{Ipv4Addr, SocketAddr};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -32,7 +32,7 @@ use super::build::{States, step};
 use super::preview::write_names;
 use super::{Failure, remove_folder};
 use crate::config::Config;
-use crate::store::{Member, Options, opener};
+use crate::store::{Member, NO_PEERS, Options, opener};
 
 /// The folder within the data folder in which a restore builds.
 const FOLDER: &str = "restore";
@@ -57,13 +57,10 @@ impl TwoLives {
         let second = Restoring::begin(Options::from(config).into())?;
         let folder = config.node.data_dir.join(FOLDER);
         leave_nothing(folder.clone());
-        // Nobody else may reach this node, so any free port on loopback will do.
-        let port = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).and_then(|free| free.local_addr());
-        let address = port.map_err(Failure::io("127.0.0.1"))?;
         let first = Options {
             data_dir: folder.join(FIRST_LIFE),
-            peer_listen: address,
-            peer_advertise: address.to_string(),
+            peer_listen: SocketAddr::from((Ipv4Addr::LOCALHOST, 0)),
+            peer_advertise: NO_PEERS.to_owned(),
             cluster_key_file: None,
             ..Options::from(config)
         };

@@ -2,20 +2,16 @@
 
 use std::fs::{self, File};
 use std::io::Write as _;
-use std::net::TcpListener;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
-use std::sync::atomic::{AtomicU32, Ordering};
 
 use anyhow::{Context as _, Result, bail};
 use tempfile::TempDir;
 
-use crate::{Authority, program};
+use crate::{Authority, ports, program};
 
 /// The hosts of the guide.
 pub const HOSTS: [&str; 3] = ["iam1", "iam2", "iam3"];
-/// Below the range from which the kernel takes ports of outgoing connections, above that of the other tests.
-const PORTS: std::ops::Range<u16> = 31_000..32_700;
 /// The year in which the certificates in `/root/expired` have ended.
 const ENDED: i32 = 2020;
 /// Lines that a failed run shows of each file.
@@ -46,18 +42,6 @@ pub struct Host {
     voms: u16,
 }
 
-fn ports() -> Result<[u16; 3]> {
-    // Each stage of a process looks at others: what one has chosen is free until its nodes start.
-    static STAGES: AtomicU32 = AtomicU32::new(0);
-    let stage = STAGES.fetch_add(1, Ordering::Relaxed);
-    let start = u16::try_from(std::process::id().wrapping_add(stage.wrapping_mul(40)) % 800)?;
-    let free =
-        |port: &u16| ["127.0.0.1", "127.0.0.2", "127.0.0.3"].iter().all(|on| TcpListener::bind((*on, *port)).is_ok());
-    let mut found = PORTS.skip(usize::from(start) * 2).filter(free);
-    let ports = [found.next(), found.next(), found.next()].into_iter().flatten().collect::<Vec<_>>();
-    ports.try_into().ok().context("no free ports on loopback")
-}
-
 impl Stage {
     /// Hosts with a server certificate each, and in `/root` one that has ended and one to renew it with.
     ///
@@ -67,7 +51,7 @@ impl Stage {
         let folder = TempDir::with_prefix("woad-guide-")?;
         let authority = Authority::new()?;
         fs::write(folder.path().join("ca.pem"), authority.pem())?;
-        let [https, peer, voms] = ports()?;
+        let [https, peer, voms] = [ports::free()?, ports::free()?, ports::free()?].map(|address| address.port());
         let stage = Self { folder, https, peer, voms };
         fs::create_dir(stage.share())?;
         for name in HOSTS {
