@@ -54,10 +54,12 @@ async fn a_removal_before_a_deletion_concerns_only_that_group_and_its_subgroups(
 #[tokio::test]
 async fn the_identities_that_a_deleted_user_loses_are_listed_only_as_applied() {
     let past = restore_point().await;
-    let last = past.fork(None).await;
     let identity = r#"{"kind":"oidc","issuer":"https://idp.example","subject":"ann-there"}"#;
-    last.run(&format!("POST /users/name:ann/linked/remove {identity}\nDELETE /users/name:ann")).await;
-    let found = later_restrictions(&past, &last, None);
-    assert!(found.iter().any(|entry| entry.change.starts_with("returns without certificates")), "{found:?}");
-    assert!(found.iter().all(|entry| entry.repeated), "{found:?}");
+    for relink in [String::new(), format!("POST /users/name:ann/linked {identity}\n")] {
+        let last = past.fork(None).await;
+        last.run(&format!("POST /users/name:ann/linked/remove {identity}\n{relink}DELETE /users/name:ann")).await;
+        let found = later_restrictions(&past, &last, None);
+        assert!(found.iter().any(|entry| entry.change.starts_with("returns without certificates")), "{found:?}");
+        assert!(found.iter().all(|entry| entry.repeated), "{found:?}");
+    }
 }

@@ -21,6 +21,8 @@ use crate::{client, group, user};
 const FACTORS: &str = "factors";
 /// The topic of changes to a user's memberships.
 const MEMBERSHIPS: &str = "memberships";
+/// The description of both a linked and an unlinked identity.
+const IDENTITIES_CHANGED: &str = "certificates, SSH keys or linked accounts changed";
 
 /// Prefixes of the events that change a realm's policies or settings, and the names of what they change.
 const REALM_TOPICS: [(&str, &str); 11] = [
@@ -48,7 +50,7 @@ pub(in crate::realms::restore) struct AuditedChange {
     description: String,
     /// The group that the event names, if it changed a membership.
     group: Option<GroupId>,
-    /// Whether the change removed that membership, or one of the user's identities.
+    /// Whether the change removed that membership.
     is_removal: bool,
 }
 
@@ -89,9 +91,7 @@ impl AuditedChange {
             }
             "user.update" => (user(object), "record", changed_fields(event)),
             "user.set_manager" => (user(object), "record", "the identity source changed".to_owned()),
-            "user.link_identity" | "user.unlink_identity" => {
-                (user(object), "record", "certificates, SSH keys or linked accounts changed".to_owned())
-            }
+            "user.link_identity" | "user.unlink_identity" => (user(object), "record", IDENTITIES_CHANGED.to_owned()),
             "user.add_factor" | "user.remove_factor" | "user.use_recovery_code" => {
                 (user(object), FACTORS, "second factors changed".to_owned())
             }
@@ -111,14 +111,14 @@ impl AuditedChange {
         };
         let Some(subject) = subject else { return Ok(None) };
         let group = GroupId::parse(object).ok().filter(|_| topic == MEMBERSHIPS);
-        let is_removal = matches!(&*event.what, "group.remove_member" | "user.unlink_identity");
+        let is_removal = &*event.what == "group.remove_member";
         Ok(exists(past, realm, &subject)?.then_some(Self { subject, topic, description, group, is_removal }))
     }
 
     fn extract_scope(&self, states: &Comparison<'_>, realm: &RealmId, user: UserId) -> Result<ExtractScope, Abort> {
         let Some(changed) = self.group else {
             // `removed_credentials` reports the identities that a deleted user loses.
-            let is_reported = self.is_removal && !states.has_user(realm, user)?;
+            let is_reported = self.description == IDENTITIES_CHANGED && !states.has_user(realm, user)?;
             return Ok(if self.topic == FACTORS || is_reported { ExtractScope::Nothing } else { ExtractScope::User });
         };
         let mut groups = Vec::new();
