@@ -32,7 +32,7 @@ use tokio::signal::unix::{SignalKind, signal};
 
 pub(crate) use fault::Failed;
 use fault::Fault;
-pub(crate) use ports::Ports;
+pub(crate) use ports::{PortReservation, Ports};
 use report::Report;
 pub(crate) use watchdog::Watchdog;
 use world::World;

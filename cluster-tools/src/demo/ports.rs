@@ -1,8 +1,9 @@
-//! Ports that are free on all three addresses.
+//! Reserves loopback ports for the nodes that `woadctl` starts.
 
 use std::io;
-use std::net::{Ipv4Addr, SocketAddr, TcpListener};
+use std::net::SocketAddr;
 
+use tokio::net::TcpSocket;
 use uuid::Uuid;
 
 use super::fault::Fault;
@@ -23,52 +24,73 @@ pub(crate) struct Ports {
     pub(super) voms: u16,
 }
 
+/// Keeps ports from other programs until it is dropped, also while no node listens: during a restore, or a restart.
+pub(crate) struct PortReservation(Vec<TcpSocket>);
+
 impl Ports {
-    /// Finds four. They are free now; nothing keeps them so until the nodes have them.
-    pub(crate) fn find() -> Result<Self, Fault> {
-        let mut held = Vec::new();
-        let https = free(&mut held)?;
-        let peer = free(&mut held)?;
-        let operations = free(&mut held)?;
-        let voms = free(&mut held)?;
-        Ok(Self { https, peer, operations, voms })
+    /// Chooses four ports that are free on all three addresses.
+    pub(crate) fn reserve() -> Result<(Self, PortReservation), Fault> {
+        let mut reservation = PortReservation(Vec::new());
+        let https = reservation.add_port()?;
+        let peer = reservation.add_port()?;
+        let operations = reservation.add_port()?;
+        let voms = reservation.add_port()?;
+        Ok((Self { https, peer, operations, voms }, reservation))
     }
 }
 
-fn drawn() -> u16 {
+impl PortReservation {
+    fn add_port(&mut self) -> Result<u16, Fault> {
+        let mut last = io::Error::other("none was tried");
+        for _ in 0..TRIES {
+            let port = random_port();
+            let sockets = ADDRESSES.iter().map(|ip| reserve(SocketAddr::from((*ip, port))));
+            match sockets.collect::<io::Result<Vec<_>>>() {
+                Ok(sockets) => {
+                    self.0.extend(sockets);
+                    return Ok(port);
+                }
+                Err(error) => last = error,
+            }
+        }
+        Err(Fault::NoPort(last))
+    }
+}
+
+fn random_port() -> u16 {
     let random = u16::try_from(Uuid::new_v4().as_u128() & 0xffff).unwrap_or_default();
     RANGE.start + random % (RANGE.end - RANGE.start)
 }
 
-fn bind(port: u16) -> io::Result<Vec<TcpListener>> {
-    let address = |address: &Ipv4Addr| SocketAddr::from((*address, port));
-    ADDRESSES.iter().map(|ip| TcpListener::bind(address(ip))).collect()
-}
-
-fn free(held: &mut Vec<TcpListener>) -> Result<u16, Fault> {
-    let mut last = io::Error::other("none was tried");
-    for _ in 0..TRIES {
-        let port = drawn();
-        match bind(port) {
-            Ok(listeners) => {
-                held.extend(listeners);
-                return Ok(port);
-            }
-            Err(error) => last = error,
-        }
-    }
-    Err(Fault::NoPort(last))
+/// Binds a socket that never listens. Binding without `SO_REUSEADDR` fails if the address is in use or reserved. Setting the option
+/// afterwards lets the node's listener, which sets it too, share the address.
+fn reserve(address: SocketAddr) -> io::Result<TcpSocket> {
+    let socket = TcpSocket::new_v4()?;
+    socket.bind(address)?;
+    socket.set_reuseaddr(true)?;
+    Ok(socket)
 }
 
 #[cfg(test)]
 mod tests {
+    use std::net::TcpListener;
+
     use super::*;
 
     #[test]
-    fn ports_differ_and_are_free() {
-        let Ports { https, peer, operations, voms } = Ports::find().unwrap();
-        // All are held at once, so that none can be twice here.
-        let held = [https, peer, operations, voms].map(|port| bind(port).unwrap());
-        assert!(held.iter().all(|listeners| listeners.len() == 3));
+    fn a_reserved_port_can_be_used_by_a_node_but_not_reserved_again() {
+        let (Ports { https, peer, operations, voms }, _reservation) = Ports::reserve().unwrap();
+        let ports = [https, peer, operations, voms];
+        let addresses: Vec<_> =
+            ports.iter().flat_map(|port| ADDRESSES.map(|ip| SocketAddr::from((ip, *port)))).collect();
+        // The second round stands for a restart.
+        for _ in 0..2 {
+            for address in &addresses {
+                assert_eq!(reserve(*address).unwrap_err().kind(), io::ErrorKind::AddrInUse);
+            }
+            // All listen at once, so the ports differ.
+            let listeners: io::Result<Vec<_>> = addresses.iter().map(TcpListener::bind).collect();
+            assert_eq!(listeners.unwrap().len(), 12);
+        }
     }
 }

@@ -17,7 +17,7 @@ use super::certificates::Authority;
 use super::env_file;
 use super::fault::Fault;
 use super::grid::Grid;
-use super::ports::Ports;
+use super::ports::{PortReservation, Ports};
 use super::processes::{Processes, last_lines};
 use super::processor::{Share, Shares};
 use super::report::Report;
@@ -48,6 +48,7 @@ pub(super) struct World {
     keep: bool,
     /// What the processes had of the processor when the present step began.
     shares: Shares,
+    _reservation: PortReservation,
 }
 
 /// The leader and the two followers.
@@ -85,7 +86,7 @@ impl World {
         write("ca.pem", &authority.pem)?;
         let operator_token = format!("{}{}", Uuid::new_v4().simple(), Uuid::new_v4().simple());
         let token_file = write("operator-token", &operator_token)?;
-        let ports = Ports::find()?;
+        let (ports, reservation) = Ports::reserve()?;
         let grid = Grid::prepare(folder.path(), ports.voms, &authority)?;
         let mut sites = Vec::new();
         for (number, address) in (1..).zip(ADDRESSES) {
@@ -104,6 +105,7 @@ impl World {
             report,
             keep,
             shares: Shares::default(),
+            _reservation: reservation,
         })
     }
 

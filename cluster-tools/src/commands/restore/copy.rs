@@ -22,7 +22,7 @@ use crate::admin::{Admin, Call};
 use crate::commands::Operator;
 use crate::commands::backup::target::Place;
 use crate::commands::moment::last_second;
-use crate::demo::{Ports, Watchdog, told_to_stop};
+use crate::demo::{PortReservation, Ports, Watchdog, told_to_stop};
 use crate::failure::Failure;
 use crate::output::{Format, note};
 use crate::private_file;
@@ -43,6 +43,8 @@ struct Scratch {
     _folder: Option<TempDir>,
     watchdog: Watchdog,
     running: Option<Running>,
+    ports: Ports,
+    _reservation: PortReservation,
 }
 
 struct Running {
@@ -104,6 +106,7 @@ pub(crate) async fn with_copy<T>(
 
 impl Scratch {
     async fn make(source: &SourceArgs, place: &Place, keep: Option<&Path>) -> Result<Self, Failure> {
+        let (ports, reservation) = Ports::reserve().map_err(|fault| Failure::Backup(fault.to_string()))?;
         let (folder, path) = match keep {
             None => {
                 let folder = source.scratch(place).await?;
@@ -119,18 +122,17 @@ impl Scratch {
             }
         };
         let watchdog = Watchdog::start(&path, keep.is_some()).map_err(Failure::Machine)?;
-        Ok(Self { path, _folder: folder, watchdog, running: None })
+        Ok(Self { path, _folder: folder, watchdog, running: None, ports, _reservation: reservation })
     }
 
     /// Writes the node's configuration: all of it on loopback.
     fn configure(&self) -> Result<(PathBuf, SocketAddr), Failure> {
-        let ports = Ports::find().map_err(|fault| Failure::Backup(fault.to_string()))?;
         let at = |port| SocketAddr::from((Ipv4Addr::LOCALHOST, port));
-        let http = at(ports.https);
+        let http = at(self.ports.https);
         let config = json!({
             "node": { "data_dir": self.path.join("data") },
             "https": { "listen": [http], "plain": true },
-            "peer": { "listen": at(ports.peer) },
+            "peer": { "listen": at(self.ports.peer) },
             "operations": { "socket": self.socket() },
         });
         let path = self.path.join("woad.toml");
