@@ -47,7 +47,10 @@ async fn a_deleted_group_comes_back_with_its_members() -> Result<()> {
     answer(&output)?;
     ensure!(told.contains("2 groups, 1 people") && told.contains("1 members were deleted since"), "{told}");
     ensure!(told.lines().any(|line| line.contains("not in the file") && line.contains("given roles")), "{told}");
-    ensure!(told.lines().any(|line| line.contains("deleted (by") && line.ends_with(": ben")), "{told}");
+    ensure!(
+        told.lines().any(|line| line.contains("deleted (by") && line.ends_with(": ben (not in the file)")),
+        "{told}"
+    );
     let made = world.realm_call(&["import", "--realm", "main", "--file", &path]).await?;
     ensure!(made["group"]["created"] == json!(2) && made["user"]["existed"] == json!(1), "{made}");
     ensure!(members(&world, "physics/muons").await? == ["anna"] && members(&world, "physics").await? == ["anna"]);
@@ -106,6 +109,7 @@ async fn members_of_a_group_with_a_role_return_only_if_their_removal_is_left_out
             warnings.contains(&format!("1  removed from physics/muons (by operator {author}); users: anna")),
             "{warnings}"
         );
+        ensure!(warnings.contains("anna (not in the file)") == options.is_empty(), "{warnings}");
         ensure!(warnings.contains("are applied to the file") == options.is_empty(), "{warnings}");
         ensure!(warnings.contains("are not applied to the file") != options.is_empty(), "{warnings}");
         ensure!(!warnings.contains("chemistry"), "{warnings}");

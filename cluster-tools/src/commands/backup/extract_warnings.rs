@@ -74,13 +74,13 @@ fn affects(entry: &Value, wanted: Wanted<'_>, file: &ExtractSummary) -> bool {
     }
 }
 
-/// `None` for a user who was erased, or created after the restore point.
+/// The name to list, marked if the user is not in the file. `None` for a user who was erased, or created after the restore point.
 async fn user_name(copy: &Admin, realm: &str, id: &str, file: &ExtractSummary) -> Result<Option<String>, Failure> {
     if let Some(name) = file.user_names.get(id) {
         return Ok(Some(name.clone()));
     }
     match copy.call(Call::ask(&woad_wire::user::SHOW, &[realm, id])).await {
-        Ok(user) => Ok(Some(cell(&user, "user_name"))),
+        Ok(user) => Ok(Some(format!("{} (not in the file)", cell(&user, "user_name")))),
         Err(failure) if failure.is_kind("no-such-user") => Ok(None),
         Err(failure) => Err(failure),
     }
