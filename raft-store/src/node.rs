@@ -4,6 +4,7 @@ mod assemble;
 mod follower;
 mod move_damaged_data;
 mod options;
+mod peer_runtime;
 mod start;
 mod stop;
 
@@ -24,6 +25,7 @@ use prometheus::core::Collector;
 use raft_store_core::Store;
 use raft_store_core::cluster::{ClusterControl, Health};
 
+use self::peer_runtime::PeerRuntime;
 use crate::agreement::AgreementMetrics;
 use crate::cluster::Cluster;
 use crate::disk::{DataLock, Database, SyncThread};
@@ -57,30 +59,6 @@ struct Held {
     database: Arc<Database>,
     runtime: PeerRuntime,
     lock: Option<DataLock>,
-}
-
-/// The runtime of Raft and peers. If it is dropped within async code, it must not wait for its tasks: that would panic.
-struct PeerRuntime(Option<tokio::runtime::Runtime>);
-
-impl PeerRuntime {
-    const fn new(runtime: tokio::runtime::Runtime) -> Self {
-        Self(Some(runtime))
-    }
-
-    /// Ends what runs on it, waiting at most this long.
-    fn stop(mut self, within: std::time::Duration) {
-        if let Some(runtime) = self.0.take() {
-            runtime.shutdown_timeout(within);
-        }
-    }
-}
-
-impl Drop for PeerRuntime {
-    fn drop(&mut self) {
-        if let Some(runtime) = self.0.take() {
-            runtime.shutdown_background();
-        }
-    }
 }
 
 impl Node {

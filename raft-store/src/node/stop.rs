@@ -6,6 +6,8 @@ use super::Node;
 const LAST_NOTE: std::time::Duration = std::time::Duration::from_millis(300);
 /// How long the shutdown waits for background tasks before it logs that it does.
 const SLOW_TASKS: std::time::Duration = std::time::Duration::from_millis(500);
+/// How long the shutdown waits for disk work such as a snapshot. It can take minutes, and is safe to interrupt, as by a crash.
+const BLOCKING_WORK: std::time::Duration = std::time::Duration::from_millis(500);
 
 impl Node {
     /// Stops Raft, then background tasks, views and checkpoints, sync queue and thread, `RocksDB`'s background work, and
@@ -35,10 +37,13 @@ impl Node {
             tracing::debug!("sync thread joined");
             held.database.close();
             tracing::debug!("database closed");
-            held.runtime.stop(std::time::Duration::from_millis(500));
-            tracing::debug!("runtime stopped");
-            drop(held.database);
-            drop(held.lock);
+            if held.runtime.stop(BLOCKING_WORK, (held.database, held.lock)) {
+                tracing::debug!("runtime stopped");
+            } else {
+                tracing::warn!(
+                    "disk work is still running; the data directory stays locked until it or the process ends"
+                );
+            }
         });
         if let Err(error) = stopped.await {
             tracing::error!(%error, "the stop was interrupted");

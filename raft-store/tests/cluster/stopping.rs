@@ -7,11 +7,15 @@ use std::time::Duration;
 
 use raft_store::{Presence, StartError, presence};
 use raft_store_core::Freshness;
-use rustix::fs::{CWD, Mode, mkfifoat};
+use rustix::fs::{CWD, Mode, OFlags, mkfifoat};
 use tokio::sync::Notify;
 use tokio::task::block_in_place;
+use tokio::time::timeout;
 
 use crate::world::{Member, another, first, free_port, get, insert, options, thing, until};
+
+/// Turns a hang into a failure that names the step.
+const TIME_LIMIT: Duration = Duration::from_secs(60);
 
 async fn refused(member: &Member) -> StartError {
     match raft_store::start(member.options.clone()).await {
@@ -44,10 +48,10 @@ async fn a_stopped_member_starts_again_with_all_it_had() {
 async fn assert_shutdown_waits(member: &mut Member, unblock: impl FnOnce()) {
     {
         let mut shutdown = std::pin::pin!(member.stop());
-        let ended_early = tokio::time::timeout(Duration::from_secs(2), &mut shutdown).await.is_ok();
+        let ended_early = timeout(Duration::from_secs(2), &mut shutdown).await.is_ok();
         unblock();
         assert!(!ended_early, "the shutdown ended while a task still used the database");
-        shutdown.await;
+        assert!(timeout(TIME_LIMIT, shutdown).await.is_ok(), "the shutdown did not end after the task did");
     }
     member.start().await;
     member.stop().await;
@@ -61,8 +65,14 @@ async fn shutdown_waits_for_a_background_task_that_is_blocked_on_a_file() {
     let (authorities, temporary) = (fs::read(&path).unwrap(), path.with_extension("test"));
     mkfifoat(CWD, &temporary, Mode::RUSR | Mode::WUSR).unwrap();
     fs::rename(&temporary, &path).unwrap();
-    // Opening a FIFO returns when the reader has opened it too.
-    let mut fifo = block_in_place(|| fs::File::options().write(true).open(&path)).unwrap();
+    // A non-blocking open for writing fails until the reader has opened the FIFO.
+    let mut fifo = None;
+    until("certificate renewal opens the file", || {
+        fifo = rustix::fs::open(&path, OFlags::WRONLY | OFlags::NONBLOCK | OFlags::CLOEXEC, Mode::empty()).ok();
+        fifo.is_some()
+    })
+    .await;
+    let mut fifo = fs::File::from(fifo.unwrap());
     fs::write(&temporary, &authorities).unwrap();
     fs::rename(&temporary, &path).unwrap();
 
@@ -81,9 +91,12 @@ async fn shutdown_waits_for_a_blocked_peer_request() {
         block_in_place(|| unblocked.lock().unwrap().recv().unwrap_err());
         None
     }));
-    while tokio::time::timeout(Duration::from_millis(10), blocked.notified()).await.is_err() {
-        one.node().control().ask("version").await;
-    }
+    let request_until_blocked = async {
+        while timeout(Duration::from_millis(10), blocked.notified()).await.is_err() {
+            one.node().control().ask("version").await;
+        }
+    };
+    assert!(timeout(TIME_LIMIT, request_until_blocked).await.is_ok(), "no request reached the other node");
 
     assert_shutdown_waits(&mut two, move || drop(unblock)).await;
     one.stop().await;
