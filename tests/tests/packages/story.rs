@@ -12,6 +12,17 @@ use crate::packages::{newer, package};
 
 const INSTALL: &str = "apt-get install -y --no-install-recommends";
 const CERTIFICATE: &str = "--certificate /root/server.pem --key /root/server.key";
+/// Replaces the program with a script that suspends the node's restart until [`RESUME_RESTART`] puts the program back. The node is
+/// systemd's child; other calls, such as the node's `check-config`, pass through.
+const SUSPEND_RESTART: &str = r#"
+mv /usr/bin/woad /usr/bin/woad.installed
+install -m 755 /dev/stdin /usr/bin/woad <<'END'
+#!/bin/sh
+[ "$PPID" = 1 ] || exec /usr/bin/woad.installed "$@"
+while [ -e /usr/bin/woad.installed ]; do sleep 0.05; done
+exec /usr/bin/woad "$@"
+END"#;
+const RESUME_RESTART: &str = "mv /usr/bin/woad.installed /usr/bin/woad";
 
 /// A member of an answer.
 fn at<'a>(answer: &'a Value, path: &str) -> &'a Value {
@@ -126,6 +137,7 @@ async fn upgrade(hosts: &Hosts) -> Result<()> {
         _ => (1, 2),
     };
     let watch = hosts.host(second)?.admin();
+    hosts.host(first)?.run(SUSPEND_RESTART)?;
     let running = hosts.host(second)?.start("woadctl upgrade run --yes --patience 6s")?;
     let away = eventually("the first node restarts", Duration::from_secs(30), async || {
         let seen = hosts.host(first).ok()?.admin().show("/v1/cluster").await;
@@ -133,6 +145,7 @@ async fn upgrade(hosts: &Hosts) -> Result<()> {
     });
     away.await?;
     hosts.host(usize::try_from(leader)?)?.run("systemctl kill --signal STOP woad")?;
+    hosts.host(first)?.run(RESUME_RESTART)?;
     let output = running.wait_with_output()?;
     let said = String::from_utf8_lossy(&output.stderr).into_owned();
     hosts.host(usize::try_from(leader)?)?.run("systemctl kill --signal CONT woad")?;
