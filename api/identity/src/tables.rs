@@ -140,7 +140,7 @@ tables! {
     147 REGISTRATION_REQUESTS: registration::RegistrationRequests => Removed(1, registration::purge),
         [List(users::registration_request)], Omit, OmittedForUsers;
     // With the invited address, until somebody has joined or the invitation has ended.
-    148 INVITATIONS: invitation::Invitations => Passing, [Repeat], Omit, OmittedForGroups;
+    148 INVITATIONS: invitation::Invitations => Passing, [Repeat, List(users::invitation)], Omit, OmittedForGroups;
     149 GROUP_REQUESTS: group_request::GroupRequests => Removed(1, group_request::purge),
         [List(groups::request)], Omit, OmittedForUsers;
     // It also names some members, until all are told that their membership ends.

@@ -130,7 +130,7 @@ vo.delete | DELETE /vos/desk | /vos 15001 | VO desk: deleted
 
 /// Events that need a browser, a client, a job or a second state of the same record. The tests in `woad_identity::restore` have
 /// the effects of these on the stored records.
-const IN_THE_DOMAIN: &str = "app_role.turn_down group_request.refuse
+const IN_THE_DOMAIN: &str = "app_role.turn_down group_request.refuse invitation.turn_down
     audit.erase client.end_tokens client.expire client.remove_owner client.rotate_secret client.set_token
     code.reuse consent.give consent.remove device_code.reuse idm.sync invitation.accept invitation.allow invitation.send_again
     realm.end_tokens refresh.reuse refresh.revoke registration.offer registration.refuse registration.send_again rules.ask_again

@@ -29,10 +29,25 @@ pub(super) fn check(old: &User, new: &User, changed: &[&'static str], caller: &C
     if theirs.all(|one| new.attributes.contains(one)) { Ok(()) } else { Err(Owned("an attribute")) }
 }
 
+impl User {
+    /// Whether the user's identity source has suspended them.
+    pub(crate) fn is_suspended_by_source(&self) -> bool {
+        self.managed.as_ref().is_some_and(|managed| managed.suspended)
+    }
+
+    /// Whether the user stays inactive even if their identity source resumes them.
+    pub(crate) fn is_suspended_locally(&self) -> bool {
+        match &self.managed {
+            Some(managed) if managed.suspended => managed.suspended_here,
+            _ => self.status != Status::Active.stored(),
+        }
+    }
+}
+
 /// The status of somebody whom the caller wants active or not; notes in `row` who has suspended them. The identity manager and
 /// the people here each lift only their own suspension.
 pub(super) fn status_for(row: &mut User, active: bool, caller: &Caller) -> Result<Status, Owned> {
-    let (is_local, is_suspended) = (is_of_another(row, caller), row.status == Status::Suspended.stored());
+    let (is_local, here) = (is_of_another(row, caller), row.is_suspended_locally());
     let is_active = match &mut row.managed {
         None => active,
         Some(managed) if is_local => {
@@ -43,7 +58,6 @@ pub(super) fn status_for(row: &mut User, active: bool, caller: &Caller) -> Resul
             active
         }
         Some(managed) => {
-            let here = if managed.suspended { managed.suspended_here } else { is_suspended };
             (managed.suspended, managed.suspended_here) = (!active, !active && here);
             active && !here
         }

@@ -23,7 +23,6 @@ use crate::refresh::RefreshFamilies;
 use crate::role::GivenRoles;
 use crate::token::Jti;
 use crate::token::revoked::RevokedTokens;
-use crate::user::Status;
 use crate::{client, realm, user};
 
 /// An audit event. An empty body stands for events that are not kept any more: what such a realm has lost is found by
@@ -185,7 +184,8 @@ impl<'a> Collector<'a> {
                         true
                     }
                     _ if one.gives_back => true,
-                    Kind::Suspension => person.row.status()? == Status::Active,
+                    // The identity source can lift its own suspension, so a later one must be repeated on top of it.
+                    Kind::Suspension => !person.row.is_suspended_locally(),
                     Kind::Administrator => person.row.administrator,
                     Kind::Reader => person.row.reader,
                     _ => true,

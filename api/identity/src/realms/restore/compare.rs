@@ -263,12 +263,18 @@ fn members_lost(past: &View<'_>, last: &View<'_>, realm: &RealmId, group: GroupI
 
 fn of_person(before: &User, now: &User) -> Result<Vec<Kind>, Abort> {
     let kinds = [
-        (before.status()? == Status::Active && now.status()? != Status::Active, Kind::Suspension),
+        (was_suspended(before, now)?, Kind::Suspension),
         (before.administrator && !now.administrator, Kind::Administrator),
         (before.reader && !now.reader, Kind::Reader),
         (lost_identity(before, now), Kind::Identity),
     ];
     Ok(kinds.into_iter().filter_map(|(lost, kind)| lost.then_some(kind)).collect())
+}
+
+/// Whether an active user was suspended, or a local suspension was added to that of the identity source.
+pub(super) fn was_suspended(before: &User, now: &User) -> Result<bool, Abort> {
+    Ok((before.status()? == Status::Active && now.status()? != Status::Active)
+        || (!before.is_suspended_locally() && now.is_suspended_locally()))
 }
 
 /// The fields of a client that prove who it is.

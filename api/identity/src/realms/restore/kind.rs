@@ -208,7 +208,7 @@ const EVENTS: &[(&str, Effect)] = &[
     ("invitation.claim", Harmless),
     ("invitation.create", Harmless),
     ("invitation.send_again", Takes(&[Kind::Invitation])),
-    ("invitation.turn_down", Harmless),
+    ("invitation.turn_down", Listed),
     ("invitation.withdraw", Takes(&[Kind::Invitation])),
     // Which keys were withdrawn is found by comparing the states.
     ("key.activate", Harmless),

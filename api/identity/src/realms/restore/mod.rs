@@ -80,6 +80,8 @@ mod repeat_test;
 #[cfg(test)]
 mod scrub_test;
 #[cfg(test)]
+mod suspensions_test;
+#[cfg(test)]
 pub(crate) mod testing;
 
 pub use begin::{Restored, begin_life};

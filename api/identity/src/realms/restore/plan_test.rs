@@ -18,7 +18,7 @@ use crate::rules::{UsageRule, UsageRules};
 use crate::session::testing::person;
 use crate::settings::{self, BackupSchedule};
 use crate::testing::{START, World, id, root, vo};
-use crate::user::{self, User, Users};
+use crate::user::{self, Email, User, Users};
 use crate::{federation, saml};
 
 fn put<T: Table>(world: &World, key: &T::Key, row: &T::Row) {
@@ -313,6 +313,30 @@ fn a_rejected_role_proposal_or_group_request_is_listed() {
     let listed = |state| listed_for::<GroupRequests>(&key, &pending, Some(&request(state)));
     assert!(listed(GroupRequestState::Refused)[0].ends_with("was rejected"));
     assert_eq!(listed(GroupRequestState::Approved), [""; 0]);
+}
+
+#[test]
+fn a_rejected_request_to_use_an_invitation_is_listed() {
+    let key = (vo(), InvitationId([1; 16]));
+    let open = Invitation { token: vec![1; 32], ends_ms: u64::MAX, ..Invitation::default() };
+    let claimed = Invitation { claimant: ANNA.0.to_vec(), ..open.clone() };
+    let rejected = listed_for::<Invitations>(&key, &claimed, Some(&open));
+    assert_eq!(rejected, [format!("the request to use invitation {} was rejected", key.1)]);
+    assert_eq!(listed_for::<Invitations>(&key, &open, Some(&claimed)), [""; 0]);
+}
+
+#[test]
+fn another_primary_email_address_is_listed() {
+    let key = (vo(), ANNA);
+    let with_primary = |primary: &str| {
+        let email = |value: &str| Email { value: value.into(), primary: value == primary, ..Email::default() };
+        User {
+            emails: vec![email("a@old.example"), email("a@new.example")],
+            ..get::<Users>(&with_anna(), &key).unwrap()
+        }
+    };
+    let listed = listed_for::<Users>(&key, &with_primary("a@old.example"), Some(&with_primary("a@new.example")));
+    assert_eq!(listed, ["the primary email address changed"]);
 }
 
 #[test]

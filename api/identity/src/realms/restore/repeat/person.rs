@@ -25,7 +25,7 @@ pub(super) fn repeat(
             row.status_changed_ms = tx.now().0;
         }
         // Nobody knows any more who suspended them, so their identity manager must not bring them back.
-        Kind::Suspension | Kind::Deletion if row.managed.as_ref().is_some_and(|managed| managed.suspended) => {
+        Kind::Suspension | Kind::Deletion if row.is_suspended_by_source() => {
             row.managed.iter_mut().for_each(|managed| managed.suspended_here = true);
         }
         Kind::EndTime if row.end_time_ms == 0 || withdrawal.end_ms < row.end_time_ms => {

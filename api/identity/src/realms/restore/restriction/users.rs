@@ -4,13 +4,15 @@ use raft_store_core::Read as _;
 
 use super::{Comparison, ComparisonResult, Narrowing, joined};
 use crate::consent::{Approval, Consents};
+use crate::invitation::Invitations;
 use crate::password::Passwords;
 use crate::registration::{RegistrationRequests, RequestStatus};
+use crate::restore::compare::was_suspended;
 use crate::restore::diff::RowChange;
 use crate::restore::kind::Kind;
 use crate::restore::repeat::lost_identity;
 use crate::restore::withdrawal::Object;
-use crate::user::{Status, User, Users};
+use crate::user::{User, Users};
 
 fn has_lost<T: PartialEq>(before: &[T], after: &[T]) -> bool {
     before.iter().any(|one| !after.contains(one))
@@ -32,10 +34,17 @@ pub(crate) fn user(states: &Comparison<'_>, change: &RowChange<Users>) -> Compar
         || has_lost(&before.roles, &after.roles)
         || has_lost(&before.entitlements, &after.entitlements)
         || (!before.affiliation.is_empty() && before.affiliation != after.affiliation);
-    let is_suspended = before.status()? == Status::Active && after.status()? != Status::Active;
+    let has_new_primary_email = before
+        .primary_email()
+        .is_some_and(|old| !lost_email && after.primary_email().is_some_and(|new| new.value != old.value));
+    // After the restore, an administrator can resume this user although the source has suspended them.
+    let is_suspended_twice =
+        before.is_suspended_locally() && !before.is_suspended_by_source() && after.is_suspended_by_source();
     let parts = [
-        (is_suspended && is_reverted(Kind::Suspension), "suspended"),
+        (was_suspended(before, after)? && is_reverted(Kind::Suspension), "suspended"),
+        (is_suspended_twice, "also suspended by the identity source"),
         (lost_email, "an email address was removed"),
+        (has_new_primary_email, "the primary email address changed"),
         (before.user_name != after.user_name, "renamed"),
         // Policies can deny by an attribute or label, so a new one counts too.
         (before.attributes != after.attributes, "attributes changed"),
@@ -81,4 +90,12 @@ pub(crate) fn registration_request(_: &Comparison<'_>, change: &RowChange<Regist
     let has_new_link = !before.link.is_empty() && !after.link.is_empty() && before.link != after.link;
     let parts = [(is_rejected, "rejected"), (has_new_link, "its confirmation link was replaced")];
     Ok(joined(parts).map(|what| Narrowing::new(format!("request {}: {what}", change.key.1))))
+}
+
+/// Invitations that ended are deleted again. This finds the rejected requests to use one with another email address.
+pub(crate) fn invitation(_: &Comparison<'_>, change: &RowChange<Invitations>) -> ComparisonResult {
+    let (Some(before), Some(after)) = (&change.before, &change.after) else { return Ok(None) };
+    let rejected = before.claimant()?.filter(|_| before.claimant != after.claimant && before.token == after.token);
+    Ok(rejected
+        .map(|user| Narrowing::of_user(user, format!("the request to use invitation {} was rejected", change.key.1))))
 }
