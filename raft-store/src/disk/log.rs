@@ -114,7 +114,7 @@ impl LogStore {
     }
 
     /// The least index that was not purged.
-    fn floor(&self) -> u64 {
+    pub(crate) fn floor(&self) -> u64 {
         self.ends.lock().floor()
     }
 

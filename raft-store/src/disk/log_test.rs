@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use openraft::storage::{IOFlushed, RaftLogReader, RaftLogStorage, RaftStateMachine};
+use openraft::storage::{IOFlushed, RaftLogReader, RaftLogStorage, RaftSnapshotBuilder, RaftStateMachine};
 use openraft::vote::RaftLeaderId;
 use openraft::{EntryPayload, LogState};
 use prost::Message;
@@ -286,4 +286,28 @@ async fn damage_inside_the_synced_part_is_refused_at_open() {
         fs::write(&path, bytes).unwrap();
         assert!(Disk::open(folder.path()).is_err(), "flipped at {at} of {length}");
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_snapshot_is_rebuilt_only_if_the_log_does_not_continue_it() {
+    let folder = TempDir::new().unwrap();
+    let mut disk = Disk::open(folder.path()).unwrap();
+    let snapshot_at_start = async |disk: &mut Disk| {
+        disk.machine.rebuild_outdated_snapshot(&disk.log).await.unwrap();
+        disk.machine.get_current_snapshot().await.unwrap().unwrap().meta.last_log_id.unwrap().index
+    };
+    disk.append(1, 0, 10).await;
+    disk.apply(1, 0, 5).await;
+    disk.machine.build_snapshot().await.unwrap();
+    disk.apply(1, 5, 10).await;
+    disk.log.purge(id(1, 4)).await.unwrap();
+    assert_eq!(snapshot_at_start(&mut disk).await, 4);
+
+    disk.log.purge(id(1, 5)).await.unwrap();
+    assert_eq!(snapshot_at_start(&mut disk).await, 9);
+
+    // The state is ahead of the log, as after an interrupted install.
+    disk.apply(1, 10, 20).await;
+    assert_eq!(snapshot_at_start(&mut disk).await, 19);
+    disk.close();
 }

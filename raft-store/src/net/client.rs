@@ -1,6 +1,6 @@
 //! openraft's view of a peer.
 
-use std::future::Future;
+use std::future::{Future, ready};
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -23,9 +23,11 @@ use super::commits::overtaken;
 use super::gate::Gate;
 use super::heartbeat_acks::HeartbeatAcks;
 use super::line::Line;
+use super::log_gaps::end_at_gap;
 use super::{heartbeat, keep_alive, snapshots};
 use crate::cluster::{CatchingUp, Reach};
 use crate::convert::{log_id_from, log_id_to, malformed, optional_log_id_from, record_to, vote_from, vote_to};
+use crate::disk::LogStore;
 use crate::env::SharedEnv;
 use crate::fault::Faults;
 use crate::machine::SnapshotSource;
@@ -48,6 +50,7 @@ pub(crate) struct NetworkFactory {
     pub(crate) reach: Arc<Reach>,
     pub(crate) catching_up: Arc<CatchingUp>,
     pub(crate) faults: Arc<Faults>,
+    pub(crate) log: LogStore,
 }
 
 impl NetworkFactory {
@@ -66,7 +69,7 @@ impl NetworkFactory {
             catching_up: Arc::clone(&self.catching_up),
             faults: Arc::clone(&self.faults),
         };
-        Network { peer, purpose, beats: Beats::default() }
+        Network { peer, purpose, beats: Beats::default(), log: self.log.clone() }
     }
 }
 
@@ -98,6 +101,7 @@ pub(crate) struct Network {
     peer: Peer,
     purpose: Purpose,
     beats: Beats,
+    log: LogStore,
 }
 
 /// The peer, and what is known of it.
@@ -327,7 +331,8 @@ impl RaftNetworkV2<TypeConfig> for Network {
                 let Some(request) = input.next().await else { return Ok(futures::stream::empty().boxed()) };
                 return Ok(futures::stream::once(async move { self.beat(request).await }).boxed());
             }
-            let peer = &self.peer;
+            let (peer, log) = (&self.peer, self.log.clone());
+            let (input, mut gap) = end_at_gap(input, move || log.floor());
             let requests = overtaken(input, peer.target).map(|request| append_to(&request));
             let mut client = peer.client.clone();
             let answers = peer.open(async move { client.append(keep_alive::request(requests)).await }).await?;
@@ -335,7 +340,8 @@ impl RaftNetworkV2<TypeConfig> for Network {
                 Ok(answer) => append_result(answer).map_err(|error| network(&error)),
                 Err(status) => Err(peer.failed(RPCTypes::AppendEntries, &status)),
             });
-            Ok(results.boxed())
+            let gap = futures::stream::once(async move { gap.try_recv().ok().flatten() }).filter_map(ready);
+            Ok(results.chain(gap.map(|error| Err(network(&error)))).boxed())
         })
     }
 

@@ -12,6 +12,7 @@ mod heartbeat_acks;
 mod keep_alive;
 mod line;
 mod listener;
+mod log_gaps;
 mod news;
 mod refused;
 mod server;

@@ -18,6 +18,7 @@ use tonic::{Request, Response, Status, Streaming};
 use super::announce::Announced;
 use super::gate::Gate;
 use super::listener::PeerInfo;
+use super::log_gaps::check_contiguous;
 use super::news::news;
 use super::{RefusedPeers, heartbeat, keep_alive, snapshots};
 use crate::cluster::Cluster;
@@ -117,12 +118,15 @@ impl PeerService {
 }
 
 fn append_from(request: proto::AppendRequest) -> std::io::Result<AppendEntriesRequest<TypeConfig>> {
-    Ok(AppendEntriesRequest {
+    let append = AppendEntriesRequest {
         vote: vote_from(request.vote)?,
         prev_log_id: optional_log_id_from(request.previous)?,
         entries: request.entries.into_iter().map(record_from).collect::<std::io::Result<_>>()?,
         leader_commit: optional_log_id_from(request.committed)?,
-    })
+    };
+    // A leader of release 0.3 does not check this.
+    check_contiguous(&append)?;
+    Ok(append)
 }
 
 type Answers<T> = Pin<Box<dyn Stream<Item = Result<T, Status>> + Send>>;

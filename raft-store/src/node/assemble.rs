@@ -324,7 +324,9 @@ impl Opening {
             reach: Arc::clone(&reach),
             catching_up: Arc::clone(&catching_up),
             faults: Arc::clone(&database.faults),
+            log: log.clone(),
         };
+        machine.rebuild_outdated_snapshot(&log).await.map_err(|error| why_not(&database, &error))?;
         let raft: Raft = openraft::Raft::new(self.node, raft_config(&id_text)?, network, log.clone(), machine)
             .await
             .map_err(|error| why_not(&database, &error))?;

@@ -25,6 +25,7 @@ mod relay;
 mod removal;
 mod rotation;
 mod serialisable;
+mod snapshots;
 mod stopping;
 mod upgrade;
 mod world;

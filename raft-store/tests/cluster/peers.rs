@@ -191,6 +191,18 @@ async fn messages_that_no_member_would_send_are_refused_and_harm_nobody() {
         log_id: Some(LogId { leader: Some(LeaderId { term: 1, node: 1 }), index: 1 }),
         payload: Some(log_record::Payload::Transaction(vec![0; 9 * 1024 * 1024].into())),
     };
+    let with_gap = AppendRequest {
+        vote: Some(vote_of(number(&members[member]))),
+        previous: None,
+        entries: vec![LogRecord {
+            log_id: record.log_id,
+            payload: Some(log_record::Payload::Transaction(Vec::new().into())),
+        }],
+        committed: None,
+    };
+    let mut answers = client.append(tokio_stream::iter([with_gap])).await.unwrap().into_inner();
+    let status = answers.message().await.unwrap_err();
+    assert!(status.message().contains("entry 1 where entry 0 must be"), "{status}");
     let huge = AppendRequest {
         vote: Some(vote_of(number(&members[member]))),
         previous: None,

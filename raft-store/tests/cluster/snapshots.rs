@@ -1,0 +1,55 @@
+//! Snapshots after a crash.
+
+use std::path::Path;
+use std::process::Command;
+
+use raft_store::Compaction;
+use raft_store_core::Freshness;
+
+use crate::world::{Member, another, first, get, insert, thing, until};
+
+/// Writes until the log is purged beyond everything that it held before.
+async fn write_until_purged(member: &Member, next_id: &mut u64) {
+    let purged = || member.node().control().status().purged;
+    let last = member.node().control().status().applied;
+    while purged() <= last {
+        assert!(insert(&member.store(), *next_id, thing(*next_id)).await.unwrap());
+        *next_id += 1;
+    }
+}
+
+fn copy_directory(from: &Path, to: &Path) {
+    assert!(Command::new("cp").arg("-a").args([from, to]).status().unwrap().success());
+}
+
+/// A crash between installing a snapshot and saving it leaves the node in this state.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_leader_whose_snapshot_is_older_than_its_log_still_catches_up_a_follower() {
+    let mut one = first(|options| {
+        options.compaction.snapshot_bytes = 4 * 1024;
+        options.compaction.keep_bytes = 1024;
+    })
+    .await;
+    let (snapshots, saved) = (one.options.data_dir.join("snapshots"), tempfile::tempdir().unwrap());
+    let (old_snapshots, mut written) = (saved.path().join("snapshots"), 0);
+    write_until_purged(&one, &mut written).await;
+    one.stop().await;
+    copy_directory(&snapshots, &old_snapshots);
+    one.start().await;
+    until("it leads", || one.node().control().status().state == "leader").await;
+    write_until_purged(&one, &mut written).await;
+    one.stop().await;
+    std::fs::remove_dir_all(&snapshots).unwrap();
+    copy_directory(&old_snapshots, &snapshots);
+
+    // With the default settings, no snapshot is due during the test.
+    one.options.compaction = Compaction::default();
+    one.start().await;
+    until("it leads", || one.node().control().status().state == "leader").await;
+    let mut two = another(&one, |_| {}).await;
+    let last = one.node().control().status().applied;
+    until("the follower has caught up", || two.node().control().status().applied >= last).await;
+    assert_eq!(get(&two.store(), Freshness::Local, written - 1).await.unwrap(), Some(thing(written - 1)));
+    two.stop().await;
+    one.stop().await;
+}
