@@ -19,9 +19,9 @@ mv /usr/bin/woad /usr/bin/woad.installed
 install -m 755 /dev/stdin /usr/bin/woad <<'END'
 #!/bin/sh
 [ "$PPID" = 1 ] || exec /usr/bin/woad.installed "$@"
-while [ -e /usr/bin/woad.installed ]; do sleep 0.05; done
-exec /usr/bin/woad "$@"
+exec sh -c 'while [ -e /usr/bin/woad.installed ]; do sleep 0.05; done; exec /usr/bin/woad "$@"' sh "$@"
 END"#;
+const IS_SUSPENDED: &str = "grep -q woad.installed /proc/$(systemctl show --property MainPID --value woad)/cmdline";
 const RESUME_RESTART: &str = "mv /usr/bin/woad.installed /usr/bin/woad";
 
 /// A member of an answer.
@@ -139,11 +139,8 @@ async fn upgrade(hosts: &Hosts) -> Result<()> {
     let watch = hosts.host(second)?.admin();
     hosts.host(first)?.run(SUSPEND_RESTART)?;
     let running = hosts.host(second)?.start("woadctl upgrade run --yes --patience 6s")?;
-    let away = eventually("the first node restarts", Duration::from_secs(30), async || {
-        let seen = hosts.host(first).ok()?.admin().show("/v1/cluster").await;
-        seen.is_err().then_some(())
-    });
-    away.await?;
+    let is_suspended = async || hosts.host(first).ok()?.run(IS_SUSPENDED).ok();
+    eventually("the first node restarts", Duration::from_secs(30), is_suspended).await?;
     hosts.host(usize::try_from(leader)?)?.run("systemctl kill --signal STOP woad")?;
     hosts.host(first)?.run(RESUME_RESTART)?;
     let output = running.wait_with_output()?;
@@ -196,7 +193,14 @@ async fn story(mut hosts: Hosts) -> Result<()> {
     let status = hosts.host(2)?.run("woadctl cluster status")?;
     ensure!(status.contains("INSTALLED, BUT NOT RUNNING YET"), "{status}");
     upgrade(&hosts).await?;
-    ensure!(before == processes()?, "a node did not restart by itself, but was started again");
+    for (host, process_before) in (1..).zip(&before) {
+        let host = hosts.host(host)?;
+        ensure!(
+            *process_before == process(host)?,
+            "a node did not restart by itself, but was started again:\n{}",
+            host.run("journalctl --no-pager -o cat --unit woad | grep -v '\"INFO\"' | tail -n 30")?
+        );
+    }
     replace(&mut hosts).await?;
 
     let record = load.stop().await;
