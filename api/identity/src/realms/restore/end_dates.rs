@@ -126,8 +126,10 @@ pub fn apply_held(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Ca
         }
         is_open
     } else {
-        let membership =
-            tx.get::<Memberships>(key)?.filter(|membership| membership.row.ends_ms == held.row.extended_ms);
+        let inherited_end = parent_membership_end(tx, key)?;
+        // An end that was applied to the group above also limits this membership. It is no decision about this one.
+        let is_open = |row: &Membership| row.ends_ms == held.row.extended_ms || Some(row.ends_ms) == inherited_end;
+        let membership = tx.get::<Memberships>(key)?.filter(|membership| is_open(&membership.row));
         if let Some(Stored { row, .. }) = &membership
             && let Err(error) = end_membership(tx, key, row, held.row.end_ms, caller)?
         {
@@ -140,6 +142,13 @@ pub fn apply_held(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Ca
     }
     tx.delete::<HeldEndDates>(key)?;
     Ok(TxDecision::Commit(Ok(applied)))
+}
+
+/// The end of the user's membership in the group above, if it has one.
+fn parent_membership_end(tx: &Tx<'_>, (realm, user, group): &(RealmId, UserId, GroupId)) -> Result<Option<u64>, Abort> {
+    let Some(parent) = group::get(tx, realm, *group)?.and_then(|group| group.row.parent()) else { return Ok(None) };
+    let membership = tx.get::<Memberships>(&(realm.clone(), *user, parent))?;
+    Ok(membership.map(|membership| membership.row.ends_ms).filter(|end| *end != 0))
 }
 
 fn end_membership(

@@ -143,6 +143,32 @@ fn a_date_that_was_set_in_the_meantime_stays() {
 }
 
 #[test]
+fn a_subgroup_gets_its_own_date_back_in_any_order() {
+    const MUONS: GroupId = GroupId([8; 16]);
+    const TRIGGER: GroupId = GroupId([9; 16]);
+    let last = world();
+    for (id, parent, name, days) in [(MUONS, ATLAS, "muons", 6), (TRIGGER, MUONS, "trigger", 3)] {
+        let new = NewGroup { id, parent: Some(parent), name: name.into(), ..NewGroup::default() };
+        last.decided(|tx| group::create(tx, &vo(), &new, &root())).unwrap();
+        let span = Some(Span { starts_ms: 0, ends_ms: at(days) });
+        last.decided(|tx| group::add_member(tx, &vo(), ANNA, id, span, Provenance::Administrator, &root())).unwrap();
+    }
+    let past = point(&last);
+    for order in [[ATLAS, MUONS, TRIGGER], [ATLAS, TRIGGER, MUONS], [MUONS, ATLAS, TRIGGER], [TRIGGER, MUONS, ATLAS]] {
+        // By the fourth day, the last membership has expired.
+        for (days, trigger_end) in [(1, Some(at(3))), (4, None)] {
+            let new = restored(&past, days);
+            assert_eq!(order.map(|group| apply(&new, group)), [Ok(true); 3]);
+            let ends = [ATLAS, MUONS, TRIGGER].map(|group| {
+                let membership = new.store.look(|view| view.get::<group::Memberships>(&(vo(), ANNA, group))).unwrap();
+                membership.map(|membership| membership.row.ends_ms)
+            });
+            assert_eq!(ends, [Some(at(10)), Some(at(6)), trigger_end], "{order:?}");
+        }
+    }
+}
+
+#[test]
 fn the_last_administrator_stays_and_so_does_the_date() {
     let last = World::new();
     person(&last, ANNA, "anna", None);
