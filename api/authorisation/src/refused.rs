@@ -78,7 +78,9 @@ pub enum Refused {
     #[error("the policies are at version {0} by now: read them again")]
     Changed(u64),
     /// The campaign takes no answers.
-    #[error("the campaign is not open: its list is being made, or it has ended")]
+    #[error(
+        "the campaign takes no answers: its list is not complete yet, it is closed, or its end has passed. If it is held, extend it to accept answers again"
+    )]
     ReviewNotOpen,
     /// The campaign can no longer be changed.
     #[error("the campaign is closed; begin a new one")]
