@@ -28,9 +28,11 @@ pub(super) fn check_contiguous(request: &Request) -> io::Result<()> {
     }
 }
 
-fn check_sendable(request: &Request, first_unpurged: u64) -> io::Result<()> {
+/// `is_first`: no request precedes it on its stream.
+fn check_sendable(request: &Request, is_first: bool, first_unpurged: u64) -> io::Result<()> {
     let next = request.prev_log_id.next_index();
-    if request.entries.is_empty() && next < first_unpurged {
+    // A follower that waits for a snapshot gets each commit index on a stream of its own, in such a request.
+    if request.entries.is_empty() && next < first_unpurged && !is_first {
         return Err(io::Error::new(io::ErrorKind::NotFound, format!("entry {next} was purged before it was sent")));
     }
     check_contiguous(request)
@@ -43,9 +45,10 @@ pub(super) fn end_at_gap(
     first_unpurged: impl Fn() -> u64 + Send,
 ) -> (impl Stream<Item = Request> + Send + Unpin, oneshot::Receiver<io::Error>) {
     let (sender, receiver) = oneshot::channel();
-    let mut sender = Some(sender);
+    let (mut sender, mut is_first) = (Some(sender), true);
     let requests = requests.take_while(move |request| {
-        let Err(error) = check_sendable(request, first_unpurged()) else { return ready(true) };
+        let checked = check_sendable(request, std::mem::take(&mut is_first), first_unpurged());
+        let Err(error) = checked else { return ready(true) };
         // Nobody receives it if the stream has failed already.
         drop(sender.take().map(|sender| sender.send(error)));
         ready(false)
@@ -100,7 +103,8 @@ mod tests {
         let (count, error) = send(vec![read_earlier, request(Some(4), &[9]), request(Some(9), &[10])]).await;
         assert_eq!((count, error.unwrap().as_str()), (1, "an append has entry 9 where entry 5 must be"));
         let (count, error) = send(vec![request(Some(7), &[]), request(Some(7), &[])]).await;
-        assert_eq!((count, error.unwrap().as_str()), (0, "entry 8 was purged before it was sent"));
+        assert_eq!((count, error.unwrap().as_str()), (1, "entry 8 was purged before it was sent"));
+        assert_eq!(send(vec![request(None, &[])]).await, (1, None), "a request with only a commit index");
         assert_eq!(send(vec![request(Some(8), &[]), request(Some(8), &[9]), request(Some(9), &[])]).await, (3, None));
     }
 }
