@@ -7,7 +7,7 @@ mod failed;
 mod gathered;
 pub mod json;
 mod level;
-mod raft_shutdown;
+mod openraft_filter;
 
 use std::io;
 
@@ -22,7 +22,7 @@ pub use self::failed::{explain, failed_requests};
 use self::gathered::Gathered;
 pub use self::gathered::Rest;
 pub use self::level::{LevelError, filter};
-use self::raft_shutdown::RaftShutdownFilter;
+use self::openraft_filter::OpenraftFilter;
 use crate::config::{Format, Log};
 
 /// The logger can't be had.
@@ -65,13 +65,13 @@ fn start(config: &Log, with_cures: bool) -> Result<Rest, LogError> {
             let handle = builder.reload_handle();
             // A logger that is gone has nothing to change.
             dial::install(&config.level, move |filter| drop(handle.reload(filter)));
-            builder.finish().with(FailedRequests).with(cures).with(RaftShutdownFilter).try_init()
+            builder.finish().with(FailedRequests).with(cures).with(OpenraftFilter::default()).try_init()
         }
         Format::Text => {
             let builder = builder.with_ansi(false).with_filter_reloading();
             let handle = builder.reload_handle();
             dial::install(&config.level, move |filter| drop(handle.reload(filter)));
-            builder.finish().with(FailedRequests).with(cures).with(RaftShutdownFilter).try_init()
+            builder.finish().with(FailedRequests).with(cures).with(OpenraftFilter::default()).try_init()
         }
     };
     installed.map_err(|_| LogError::Installed)?;
