@@ -27,7 +27,7 @@ pub struct HeldEndDate {
     /// Since when it does not count, cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub held_ms: u64,
-    /// The end date that applies meanwhile; zero: none. Written from cluster level 4 on.
+    /// The end date that applies meanwhile; zero: none. Release 0.3 ignores it, so a restore sets it only from cluster level 4 on.
     #[prost(uint64, tag = "3")]
     pub extended_ms: u64,
 }
@@ -126,10 +126,8 @@ pub fn apply_held(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Ca
         }
         is_open
     } else {
-        let inherited_end = parent_membership_end(tx, key)?;
-        // An end that was applied to the group above also limits this membership. It is no decision about this one.
-        let is_open = |row: &Membership| row.ends_ms == held.row.extended_ms || Some(row.ends_ms) == inherited_end;
-        let membership = tx.get::<Memberships>(key)?.filter(|membership| is_open(&membership.row));
+        let membership =
+            tx.get::<Memberships>(key)?.filter(|membership| membership.row.ends_ms == held.row.extended_ms);
         if let Some(Stored { row, .. }) = &membership
             && let Err(error) = end_membership(tx, key, row, held.row.end_ms, caller)?
         {
@@ -144,13 +142,6 @@ pub fn apply_held(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Ca
     Ok(TxDecision::Commit(Ok(applied)))
 }
 
-/// The end of the user's membership in the group above, if it has one.
-fn parent_membership_end(tx: &Tx<'_>, (realm, user, group): &(RealmId, UserId, GroupId)) -> Result<Option<u64>, Abort> {
-    let Some(parent) = group::get(tx, realm, *group)?.and_then(|group| group.row.parent()) else { return Ok(None) };
-    let membership = tx.get::<Memberships>(&(realm.clone(), *user, parent))?;
-    Ok(membership.map(|membership| membership.row.ends_ms).filter(|end| *end != 0))
-}
-
 fn end_membership(
     tx: &mut Tx<'_>,
     (realm, user, group): &(RealmId, UserId, GroupId),
@@ -162,8 +153,28 @@ fn end_membership(
         return Ok(group::remove_member(tx, realm, *user, *group, caller)?.into_inner());
     }
     let span = Some(Span { starts_ms: row.starts_ms, ends_ms });
+    let mut still_open = open_membership_dates(tx, realm, *user)?;
+    still_open.retain(|held| held.key.2 != *group);
     let added = group::add_member(tx, realm, *user, *group, span, Provenance::Administrator, caller)?;
+    // The new end also limits the memberships in subgroups. Their own dates must not be dropped as if somebody had replaced them.
+    for held in still_open {
+        let end = tx.get::<Memberships>(&held.key)?.map(|membership| membership.row.ends_ms);
+        if let Some(extended_ms) = end.filter(|end| *end != held.row.extended_ms) {
+            // Cannot fail with `Taken`: the table has no unique index.
+            let _ = tx.put::<HeldEndDates>(held.key, HeldEndDate { extended_ms, ..held.row })?;
+        }
+    }
     Ok(added.into_inner().map(drop))
+}
+
+/// The held dates of a user's memberships that were not given another end since the restore.
+fn open_membership_dates(tx: &Tx<'_>, realm: &RealmId, user: UserId) -> Result<Vec<Stored<HeldEndDates>>, Abort> {
+    let mut open = Vec::new();
+    for membership in group::memberships_of(tx, realm, user)? {
+        let held = tx.get::<HeldEndDates>(&membership.key)?;
+        open.extend(held.filter(|held| held.row.extended_ms == membership.row.ends_ms));
+    }
+    Ok(open)
 }
 
 /// Takes a date off the list for good: the account or membership keeps the end date that it has now, if any.

@@ -13,6 +13,8 @@ use crate::{GroupId, audit};
 
 const ANNA: UserId = UserId([1; 16]);
 const ATLAS: GroupId = GroupId([7; 16]);
+const MUONS: GroupId = GroupId([8; 16]);
+const TRIGGER: GroupId = GroupId([9; 16]);
 const DAY: u64 = 24 * 3_600;
 const ACCOUNT: GroupId = ROOT;
 
@@ -25,8 +27,7 @@ fn end_at(world: &World, end: Option<u64>) {
 }
 
 fn join(world: &World, ends_ms: u64) {
-    let span = Some(Span { starts_ms: 0, ends_ms });
-    world.decided(|tx| group::add_member(tx, &vo(), ANNA, ATLAS, span, Provenance::Administrator, &root())).unwrap();
+    join_group(world, ATLAS, ends_ms);
 }
 
 /// Anna's account and her membership in `atlas` end in ten days.
@@ -142,30 +143,62 @@ fn a_date_that_was_set_in_the_meantime_stays() {
     assert_eq!((has_access(&new), held(&new)), ((true, true), vec![]));
 }
 
+fn join_group(world: &World, group: GroupId, ends_ms: u64) {
+    let span = Some(Span { starts_ms: 0, ends_ms });
+    world.decided(|tx| group::add_member(tx, &vo(), ANNA, group, span, Provenance::Administrator, &root())).unwrap();
+}
+
+fn join_new_subgroup(world: &World, id: GroupId, parent: GroupId, ends_ms: u64) {
+    let new = NewGroup { id, parent: Some(parent), name: format!("g{id}"), ..NewGroup::default() };
+    world.decided(|tx| group::create(tx, &vo(), &new, &root())).unwrap();
+    join_group(world, id, ends_ms);
+}
+
+fn membership_end(world: &World, group: GroupId) -> Option<u64> {
+    let membership = world.store.look(|view| view.get::<group::Memberships>(&(vo(), ANNA, group))).unwrap();
+    membership.map(|membership| membership.row.ends_ms)
+}
+
 #[test]
 fn a_subgroup_gets_its_own_date_back_in_any_order() {
-    const MUONS: GroupId = GroupId([8; 16]);
-    const TRIGGER: GroupId = GroupId([9; 16]);
     let last = world();
-    for (id, parent, name, days) in [(MUONS, ATLAS, "muons", 6), (TRIGGER, MUONS, "trigger", 3)] {
-        let new = NewGroup { id, parent: Some(parent), name: name.into(), ..NewGroup::default() };
-        last.decided(|tx| group::create(tx, &vo(), &new, &root())).unwrap();
-        let span = Some(Span { starts_ms: 0, ends_ms: at(days) });
-        last.decided(|tx| group::add_member(tx, &vo(), ANNA, id, span, Provenance::Administrator, &root())).unwrap();
-    }
+    join_new_subgroup(&last, MUONS, ATLAS, at(6));
+    join_new_subgroup(&last, TRIGGER, MUONS, at(3));
     let past = point(&last);
     for order in [[ATLAS, MUONS, TRIGGER], [ATLAS, TRIGGER, MUONS], [MUONS, ATLAS, TRIGGER], [TRIGGER, MUONS, ATLAS]] {
         // By the fourth day, the last membership has expired.
         for (days, trigger_end) in [(1, Some(at(3))), (4, None)] {
             let new = restored(&past, days);
             assert_eq!(order.map(|group| apply(&new, group)), [Ok(true); 3]);
-            let ends = [ATLAS, MUONS, TRIGGER].map(|group| {
-                let membership = new.store.look(|view| view.get::<group::Memberships>(&(vo(), ANNA, group))).unwrap();
-                membership.map(|membership| membership.row.ends_ms)
-            });
+            let ends = [ATLAS, MUONS, TRIGGER].map(|group| membership_end(&new, group));
             assert_eq!(ends, [Some(at(10)), Some(at(6)), trigger_end], "{order:?}");
         }
     }
+}
+
+#[test]
+fn a_subgroup_that_was_renewed_with_its_parent_keeps_the_new_date() {
+    let last = world();
+    join_new_subgroup(&last, MUONS, ATLAS, at(6));
+    let new = restored(&point(&last), 7);
+    for group in [ATLAS, MUONS] {
+        join_group(&new, group, at(50));
+    }
+    assert_eq!([ATLAS, MUONS].map(|group| apply(&new, group)), [Ok(false); 2]);
+    assert_eq!([ATLAS, MUONS].map(|group| membership_end(&new, group)), [Some(at(50)); 2]);
+}
+
+#[test]
+fn a_date_is_applied_above_the_most_subgroups_that_a_user_can_have() {
+    let last = world();
+    let subgroup = |number: usize| GroupId((number as u128).to_be_bytes());
+    for number in 1..group::MAX_MEMBERSHIPS {
+        join_new_subgroup(&last, subgroup(number), ATLAS, at(6));
+    }
+    let new = restored_many(&point(&last));
+    assert_eq!(apply(&new, ATLAS), Ok(true));
+    assert!(new.store.written().mutations <= 1024, "{}", new.store.written().mutations);
+    assert_eq!((apply(&new, subgroup(1)), membership_end(&new, subgroup(1))), (Ok(true), Some(at(6))));
 }
 
 #[test]
