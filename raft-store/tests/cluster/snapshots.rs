@@ -2,9 +2,11 @@
 
 use std::path::Path;
 use std::process::Command;
+use std::time::Duration;
 
 use raft_store::Compaction;
 use raft_store_core::Freshness;
+use tokio::time::Instant;
 
 use crate::world::{Member, another, first, get, insert, thing, until};
 
@@ -12,7 +14,9 @@ use crate::world::{Member, another, first, get, insert, thing, until};
 async fn write_until_purged(member: &Member, next_id: &mut u64) {
     let purged = || member.node().control().status().purged;
     let last = member.node().control().status().applied;
+    let deadline = Instant::now() + Duration::from_secs(60);
     while purged() <= last {
+        assert!(Instant::now() < deadline, "the log was not purged beyond entry {last:?}");
         assert!(insert(&member.store(), *next_id, thing(*next_id)).await.unwrap());
         *next_id += 1;
     }

@@ -47,7 +47,9 @@ async fn a_stopped_member_starts_again_with_all_it_had() {
 /// Checks that the shutdown lasts until `unblock` is called, and that the member can then start at once.
 async fn assert_shutdown_waits(member: &mut Member, unblock: impl FnOnce()) {
     {
-        let mut shutdown = std::pin::pin!(member.stop());
+        // Not `Member::stop`, which waits for the lock itself.
+        let node = member.node.take().unwrap();
+        let mut shutdown = std::pin::pin!(node.shutdown());
         let ended_early = timeout(Duration::from_secs(2), &mut shutdown).await.is_ok();
         unblock();
         assert!(!ended_early, "the shutdown ended while a task still used the database");

@@ -1,5 +1,6 @@
 //! A table to write to, and clusters of real members on loopback.
 
+use std::fs::File;
 use std::net::SocketAddr;
 use std::path::Path;
 use std::time::Duration;
@@ -121,9 +122,13 @@ impl Member {
         self.node.as_ref().unwrap().store()
     }
 
+    /// Also waits for disk work that outlasts the shutdown, such as a snapshot. In a real node it ends with the process.
     pub(crate) async fn stop(&mut self) {
         if let Some(node) = self.node.take() {
+            let lock = File::open(self.options.data_dir.join("woad.lock")).unwrap();
             node.shutdown().await;
+            until("the data directory is unlocked", || lock.try_lock().is_ok()).await;
+            lock.unlock().unwrap();
         }
     }
 
