@@ -24,7 +24,8 @@ pub(crate) struct Ports {
     pub(super) voms: u16,
 }
 
-/// Keeps ports from other programs until it is dropped, also while no node listens: during a restore, or a restart.
+/// Keeps ports from being chosen again until it is dropped, also while no node listens: during a restore, or a restart. A program
+/// that binds such a port by its number with `SO_REUSEADDR` still gets it, as the node does.
 pub(crate) struct PortReservation(Vec<TcpSocket>);
 
 impl Ports {

@@ -321,7 +321,7 @@ fn a_rejected_request_to_use_an_invitation_is_listed() {
     let open = Invitation { token: vec![1; 32], ends_ms: u64::MAX, ..Invitation::default() };
     let claimed = Invitation { claimant: ANNA.0.to_vec(), ..open.clone() };
     let rejected = listed_for::<Invitations>(&key, &claimed, Some(&open));
-    assert_eq!(rejected, [format!("the request to use invitation {} was rejected", key.1)]);
+    assert_eq!(rejected, [format!("the request to use invitation {} was rejected or replaced", key.1)]);
     assert_eq!(listed_for::<Invitations>(&key, &open, Some(&claimed)), [""; 0]);
 }
 

@@ -96,6 +96,7 @@ pub(crate) fn registration_request(_: &Comparison<'_>, change: &RowChange<Regist
 pub(crate) fn invitation(_: &Comparison<'_>, change: &RowChange<Invitations>) -> ComparisonResult {
     let (Some(before), Some(after)) = (&change.before, &change.after) else { return Ok(None) };
     let rejected = before.claimant()?.filter(|_| before.claimant != after.claimant && before.token == after.token);
-    Ok(rejected
-        .map(|user| Narrowing::of_user(user, format!("the request to use invitation {} was rejected", change.key.1))))
+    Ok(rejected.map(|user| {
+        Narrowing::of_user(user, format!("the request to use invitation {} was rejected or replaced", change.key.1))
+    }))
 }
