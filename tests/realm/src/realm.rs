@@ -11,10 +11,11 @@ use woad_identity::client::{self, ClientPatch, NewClient};
 use woad_identity::consent::{Approval, Consent, Consents};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::password::{HashParams, PasswordHash, hash};
+use woad_identity::restore::{HeldEndDate, HeldEndDates};
 use woad_identity::session::{Amr, SessionSeed};
 use woad_identity::signin::{self, NewSession, Proof};
 use woad_identity::user::{self, Email, NewUser, Provenance, UserPatch};
-use woad_identity::{Caller, ClientId, Decided, RealmId, UserId, realm};
+use woad_identity::{Caller, ClientId, Decided, GroupId, RealmId, UserId, realm};
 
 use crate::{ANNA, HOST_NAME, NOW_MS, keys, new_realm, secret, vo};
 
@@ -117,6 +118,12 @@ impl TestRealm {
             let realm = realm::get(tx, &vo())?.unwrap();
             user::create(tx, &realm, &new, password, &Caller::system())
         });
+    }
+
+    /// Holds the end date of a membership as a restore does. The membership must end at `meanwhile_ms`.
+    pub fn hold_end_date(&self, key: &(RealmId, UserId, GroupId), end_ms: u64, meanwhile_ms: u64) {
+        let held = HeldEndDate { end_ms, held_ms: NOW_MS, extended_ms: meanwhile_ms };
+        self.commit(|tx| tx.put::<HeldEndDates>(key.clone(), held.clone()).unwrap().unwrap());
     }
 
     /// Suspends a person of `vo`, or lets them in again.

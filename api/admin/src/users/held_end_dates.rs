@@ -73,7 +73,8 @@ struct HeldView {
     /// The role that ends.
     #[serde(skip_serializing_if = "Option::is_none")]
     role: Option<String>,
-    /// The later end date that was set after the restore point, and that applies meanwhile; absent: none applies.
+    /// The end date that applies meanwhile: an extension from after the restore point, or the end of the membership in a parent group.
+    /// Absent: none applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     extended_ms: Option<u64>,
     end_ms: u64,

@@ -103,8 +103,13 @@ pub(crate) fn bring_back(
     // The highest first: nobody is in a group for longer than in the one above, and whoever leaves that leaves all below.
     let mut all = Vec::with_capacity(were.len());
     for (group, was) in were {
-        let name = access::see(tx, realm, caller, Right::ReadGroups)?.full_name(*group)?.unwrap_or_default();
-        all.push((name.matches('/').count(), *group, *was));
+        let seen = access::see(tx, realm, caller, Right::ReadGroups)?;
+        let name = seen.full_name(*group)?.unwrap_or_default();
+        let parent = seen.group(*group)?.and_then(|group| group.row.parent());
+        let parent_end = were.iter().find(|(id, _)| Some(*id) == parent).and_then(|(_, was)| *was).map(|(_, end)| end);
+        // An inherited end is inherited again. An end of its own would replace a date that a restore has held.
+        let was = was.map(|(starts_ms, ends_ms)| (starts_ms, if parent_end == Some(ends_ms) { 0 } else { ends_ms }));
+        all.push((name.matches('/').count(), *group, was));
     }
     all.sort_unstable();
     step::all(tx, |tx| {

@@ -1,9 +1,11 @@
 use http::header::LOCATION;
 use woad_identity::group::{self, NewGroup, Span};
 use woad_identity::listing::Lists;
+use woad_identity::restore::apply_held;
 use woad_identity::user::Provenance;
 use woad_identity::{Caller, GroupId, UserId};
 
+use super::before::bring_back;
 use super::members::{LISTED, Wanted};
 use crate::testing::{ADA, Answer, BEN, Browser, MIRA, Page, World, vo};
 
@@ -283,4 +285,22 @@ async fn a_group_is_named_moved_and_deleted_after_a_question_with_numbers() {
     let (to, page) = next(&browser, &browser.answer(&delete, &asked, &[]).await).await;
     assert!(to.starts_with(&format!("/groups/{}", id(1))) && page.says("atlas/pulsars is deleted."), "{}", page.text);
     assert!(world.seen(|seen| Ok(seen.group(id(3))?.is_none() && seen.user(MIRA)?.is_some())));
+}
+
+#[tokio::test]
+async fn undoing_a_new_end_leaves_the_date_of_a_subgroup_held() {
+    let world = World::new();
+    made(&world, id(1), "atlas", None);
+    made(&world, id(2), "pulsars", Some(id(1)));
+    joined(&world, MIRA, id(2), JANUARY);
+    let (key, held_end) = ((vo(), MIRA, id(2)), JANUARY - 2_000);
+    world.hold_end_date(&key, held_end, JANUARY);
+    let before = memberships(&world, MIRA);
+
+    joined(&world, MIRA, id(1), JANUARY - 1_000);
+    let spans = [id(1), id(2)].map(|group| (group, Some((0, JANUARY))));
+    world.decided(|tx| bring_back(tx, &vo(), (MIRA, &spans), &Caller::system()));
+    assert_eq!(memberships(&world, MIRA), before);
+    assert!(world.decided(|tx| apply_held(tx, &key, &Caller::system())));
+    assert_eq!(memberships(&world, MIRA), [("atlas".into(), JANUARY), ("atlas/pulsars".into(), held_end)]);
 }

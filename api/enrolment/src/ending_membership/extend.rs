@@ -120,10 +120,11 @@ pub fn extend(
         }
     }
     same.sort_unstable();
-    for (_, group, starts_ms) in same.into_iter().take(BELOW) {
-        let span = Some(Span { starts_ms, ends_ms });
+    for (_, extended, starts_ms) in same.into_iter().take(BELOW) {
+        // Subgroups inherit the end. An end of their own would replace a date that a restore has held.
+        let span = Some(Span { starts_ms, ends_ms: if extended == group { ends_ms } else { 0 } });
         let by = Provenance::Administrator;
-        let done = group::add_member(tx, realm, person, group, span, by, caller)?;
+        let done = group::add_member(tx, realm, person, extended, span, by, caller)?;
         if let Err(error) = done.into_inner() {
             return refuse(error.into());
         }

@@ -6,6 +6,7 @@ use raft_store_core::Read as _;
 use woad_identity::Caller;
 use woad_identity::group::Span;
 use woad_identity::outbox::{Kind, State};
+use woad_identity::restore::apply_held;
 use woad_test_realm::vo;
 
 use super::*;
@@ -107,4 +108,20 @@ fn managers_extend_a_membership_and_those_below_with_it() {
     assert_eq!((ends(CMS), ends(PROD)), (day(40), day(40)));
     assert_eq!(extend(PAT, CMS, 0, &max), Ok(()), "for ever");
     assert_eq!((ends(CMS), ends(PROD)), (0, 0));
+}
+
+#[test]
+fn extending_a_membership_leaves_the_date_of_a_subgroup_held() {
+    let scene = Scene::new();
+    let day = |days: u64| woad_test_realm::NOW_MS + days * 86_400_000;
+    join(&scene, PAT, CMS, 30);
+    join(&scene, PAT, PROD, 30);
+    let key = (vo(), PAT, PROD);
+    scene.hold_end_date(&key, day(5), day(30));
+
+    let manager = scene.by(MAX);
+    scene.decided(|tx| extend(tx, &vo(), (PAT, CMS), day(40), &manager));
+    assert!(scene.decided(|tx| apply_held(tx, &key, &Caller::system())));
+    let ends = |group| scene.seen(|seen| seen.membership(PAT, group)).unwrap().row.ends_ms;
+    assert_eq!((ends(CMS), ends(PROD)), (day(40), day(5)));
 }

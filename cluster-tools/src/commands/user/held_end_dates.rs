@@ -19,7 +19,7 @@ pub(crate) struct HeldArgs {
     #[arg(long, value_name = "USER")]
     user: Option<String>,
     /// Put them back. What should have ended already ends at once. An account, membership or role that got another end since
-    /// keeps that.
+    /// keeps that, but a membership never outlasts the one in the parent group.
     #[arg(long, conflicts_with = "drop")]
     apply: bool,
     /// Drop them for good.

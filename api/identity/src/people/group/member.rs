@@ -11,6 +11,7 @@ use super::record::{Groups, Membership, Memberships};
 use crate::access::{self, Allowed, Caller, Right, Whose};
 use crate::domain_error::{Class, Refusal};
 use crate::ids::{GroupId, RealmId, UserId};
+use crate::restore::{self, InheritedEnd};
 use crate::user::{self, Provenance};
 use crate::{Decided, refuse};
 
@@ -88,6 +89,10 @@ pub(super) struct Joining {
     changes: Vec<(GroupId, Membership)>,
     /// The span of the membership in the group that is joined.
     span: Span,
+    /// The changes that only pass on the end of a membership in a parent group.
+    inherited_ends: Vec<InheritedEnd>,
+    /// The groups that the user was not in before.
+    pub(super) new_groups: Vec<GroupId>,
 }
 
 impl Joining {
@@ -114,6 +119,7 @@ impl Joining {
         for (id, row) in &self.changes {
             write(tx, realm, user, *id, row, now)?;
         }
+        restore::keep_held_dates(tx, realm, user, &self.inherited_ends)?;
         let changes = json!({
             "user": user.to_string(),
             "starts_ms": self.span.starts_ms,
@@ -158,15 +164,23 @@ pub fn add_member(
         Ok(joining) => joining,
         Err(error) => return refuse(error),
     };
-    let changed = joining.len() > 0;
+    // Specifying the end that a membership has already inherited changes no row, but replaces a date that a restore has held.
+    let ends_ms = joining.span.ends_ms;
+    let confirms_end = span.is_some_and(|span| span.ends_ms != 0)
+        && tx.get::<Memberships>(&at)?.is_some_and(|stored| stored.row.ends_ms == ends_ms);
+    let replaced = if confirms_end { restore::pending_held_date(tx, &at, ends_ms)? } else { None };
+    let changed = joining.len() > 0 || replaced.is_some();
     // A manager of a subgroup may not add anybody to the groups above it.
     if let Some(topmost) = joining.topmost().filter(|topmost| *topmost != group) {
         allowed = access::may(tx, realm, caller, Right::ManageGroup(topmost))?;
     }
     if changed {
-        let groups: Vec<GroupId> = joining.changes.iter().map(|(group, _)| *group).collect();
+        let groups: Vec<GroupId> = joining.changes.iter().map(|(group, _)| *group).chain([group]).collect();
         access::at_least(tx, realm, caller, Whose::Groups(&groups))?;
         joining.write(tx, realm, user, group, &allowed)?;
+    }
+    if let Some(held) = replaced {
+        restore::delete_held_date(tx, &held, caller)?;
     }
     let stored = tx.get::<Memberships>(&at)?.ok_or_else(|| Abort::corrupt("membership"))?;
     Ok(if changed { TxDecision::Commit(Ok(stored)) } else { TxDecision::NoWrite(Ok(stored)) })
@@ -186,8 +200,9 @@ pub(super) fn joining(
     let theirs: BTreeMap<GroupId, Membership> =
         memberships_of(tx, realm, user)?.into_iter().map(|stored| (stored.key.2, stored.row)).collect();
     let now = tx.now();
-    let new = chain.iter().filter(|group| !theirs.contains_key(&group.key.1)).count();
-    if theirs.len() + new > MAX_MEMBERSHIPS {
+    let new_groups: Vec<GroupId> =
+        chain.iter().map(|group| group.key.1).filter(|id| !theirs.contains_key(id)).collect();
+    if theirs.len() + new_groups.len() > MAX_MEMBERSHIPS {
         return Ok(Err(MemberError::TooMany));
     }
     // From the top down, because each membership must lie within the one above.
@@ -218,7 +233,15 @@ pub(super) fn joining(
             }
         }
     }
-    Ok(Ok(Joining { changes, span: allowed }))
+    let joined = chain.first().map(|group| group.key.1);
+    let inherited_end = |(group, row): &(GroupId, Membership)| {
+        let old_ms = theirs.get(group)?.ends_ms;
+        // A span without an end asks for the parent's. A move passes the old span.
+        let is_requested = Some(*group) == joined && span.ends_ms != 0 && span.ends_ms != old_ms;
+        (row.ends_ms != old_ms && !is_requested).then_some(InheritedEnd { group: *group, old_ms, new_ms: row.ends_ms })
+    };
+    let inherited_ends = changes.iter().filter_map(inherited_end).collect();
+    Ok(Ok(Joining { changes, span: allowed, inherited_ends, new_groups }))
 }
 
 /// The row of a membership with this span.

@@ -13,13 +13,13 @@ use crate::access::{self, Caller, Right, Whose};
 use crate::domain_error::{Class, Refusal};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::user::{self, Provenance};
-use crate::{Decided, refuse};
+use crate::{Decided, refuse, restore};
 
 /// Members that a moved group may have: reading the groups of each takes two of the 1024 guards that a transaction may
 /// hold.
 pub const MAX_MOVED_MEMBERS: usize = 20;
-/// Memberships that a move may write, in the groups above and below. Each takes at most three of the 1024 mutations that
-/// a transaction may hold: the record, its index entry and the epoch of its group.
+/// Memberships that a move may write, in the groups above and below. Each takes at most four of the 1024 mutations that
+/// a transaction may hold: the record, its index entry, the epoch of its group and a held end date.
 pub const MAX_MOVED_MEMBERSHIPS: usize = 160;
 /// Groups below the moved one, which must all fit in the new place: checking each takes a guard.
 const MAX_TRIED: usize = 100;
@@ -129,6 +129,7 @@ pub fn set_parent(
         Ok(joinings) => {
             for (user, joining) in joinings {
                 joining.write(tx, realm, user, id, &allowed)?;
+                restore::copy_held_date(tx, &(realm.clone(), user, id), &joining.new_groups)?;
             }
             Ok(TxDecision::Commit(Ok(moved)))
         }

@@ -4,7 +4,7 @@ use std::collections::VecDeque;
 
 use raft_store_core::{Abort, Read as _, Stored, Tx, View};
 
-use super::end_dates::{HeldEndDate, HeldEndDates, record};
+use super::held_end_date::{HeldEndDate, HeldEndDates, record};
 use super::walk::Walk;
 use crate::access::Caller;
 use crate::group::{Membership, Memberships, ROOT};

@@ -7,83 +7,16 @@
 //! The dates of a user who has a role also limit that role, so they follow the rule for roles: they are held only if they were
 //! extended after the restore point, and the extension applies meanwhile.
 
-use raft_store_core::{Abort, Level, Read, Set, SetId, Stored, Table, TableId, Through, Tx, TxDecision, View};
-use serde_json::{Value, json};
+use raft_store_core::{Abort, Read, Stored, Tx, TxDecision, View};
 
+use super::held_end_date::{HeldEndDates, delete_held_date, record};
 use super::role_ends::HeldRoleEnds;
-use crate::access::{self, Allowed, Caller, Right};
+use crate::access::{self, Caller, Right};
 use crate::domain_error::{Class, Refusal};
 use crate::group::{self, MemberError, Membership, Memberships, ROOT, Span};
 use crate::ids::{GroupId, RealmId, UserId};
 use crate::user::{self, Provenance, StatusError};
-use crate::{Decided, refuse, tables};
-
-/// An end date that does not count for now.
-#[derive(Clone, PartialEq, Eq, prost::Message)]
-pub struct HeldEndDate {
-    /// The date, cluster time in ms.
-    #[prost(uint64, tag = "1")]
-    pub end_ms: u64,
-    /// Since when it does not count, cluster time in ms.
-    #[prost(uint64, tag = "2")]
-    pub held_ms: u64,
-    /// The end date that applies meanwhile; zero: none. Release 0.3 ignores it, so a restore sets it only from cluster level 4 on.
-    #[prost(uint64, tag = "3")]
-    pub extended_ms: u64,
-}
-
-/// Held dates by realm, person and group. The group is [`ROOT`] for the end of the account itself.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct HeldEndDates;
-
-impl Table for HeldEndDates {
-    type Key = (RealmId, UserId, GroupId);
-    type Row = HeldEndDate;
-    type Indexes = ();
-    type Sets = (HeldDatesOfUser,);
-    const ID: TableId = tables::HELD_END_DATES;
-    const NAME: &'static str = "held end dates";
-    const SINCE: Level = Level::BACKUPS;
-}
-
-/// A person's held dates, under one guard.
-#[derive(Clone, Copy, Debug)]
-pub struct HeldDatesOfUser;
-
-impl Set for HeldDatesOfUser {
-    type Of = HeldEndDates;
-    type Prefix = (RealmId, UserId);
-    const ID: SetId = tables::HELD_DATES_OF_USER;
-    const THROUGH: Through = Through::Primary;
-    const SINCE: Level = Level::PEOPLE;
-    fn prefixes((realm, user, _): &(RealmId, UserId, GroupId), _: &HeldEndDate) -> Vec<(RealmId, UserId)> {
-        vec![(realm.clone(), *user)]
-    }
-}
-
-/// Removes at most `limit` held dates of a person who is being deleted; answers how many.
-pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
-    if tx.level() < HeldDatesOfUser::SINCE {
-        return Ok(0);
-    }
-    let found = tx.all::<HeldDatesOfUser>(&(realm.clone(), user))?;
-    for held in found.iter().take(limit) {
-        tx.delete::<HeldEndDates>(&held.key)?;
-    }
-    Ok(found.len().min(limit))
-}
-
-pub(super) fn record(
-    tx: &mut Tx<'_>,
-    what: &str,
-    (realm, user, group): &(RealmId, UserId, GroupId),
-    end_ms: u64,
-    caller: &Caller,
-) -> Result<(), Abort> {
-    let group = if *group == ROOT { Value::Null } else { group.to_string().into() };
-    let changes = json!({ "end_ms": end_ms, "group": group });
-    Allowed::proven(realm, caller).record(tx, what, &user.to_string(), changes)
-}
+use crate::{Decided, refuse};
 
 /// Why a date stays on the list.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -152,29 +85,12 @@ fn end_membership(
     if ends_ms <= tx.now().0 {
         return Ok(group::remove_member(tx, realm, *user, *group, caller)?.into_inner());
     }
+    // A held date never extends a membership that a parent group's end has limited.
+    if row.ends_ms != 0 && row.ends_ms <= ends_ms {
+        return Ok(Ok(()));
+    }
     let span = Some(Span { starts_ms: row.starts_ms, ends_ms });
-    let mut still_open = open_membership_dates(tx, realm, *user)?;
-    still_open.retain(|held| held.key.2 != *group);
-    let added = group::add_member(tx, realm, *user, *group, span, Provenance::Administrator, caller)?;
-    // The new end also limits the memberships in subgroups. Their own dates must not be dropped as if somebody had replaced them.
-    for held in still_open {
-        let end = tx.get::<Memberships>(&held.key)?.map(|membership| membership.row.ends_ms);
-        if let Some(extended_ms) = end.filter(|end| *end != held.row.extended_ms) {
-            // Cannot fail with `Taken`: the table has no unique index.
-            let _ = tx.put::<HeldEndDates>(held.key, HeldEndDate { extended_ms, ..held.row })?;
-        }
-    }
-    Ok(added.into_inner().map(drop))
-}
-
-/// The held dates of a user's memberships that were not given another end since the restore.
-fn open_membership_dates(tx: &Tx<'_>, realm: &RealmId, user: UserId) -> Result<Vec<Stored<HeldEndDates>>, Abort> {
-    let mut open = Vec::new();
-    for membership in group::memberships_of(tx, realm, user)? {
-        let held = tx.get::<HeldEndDates>(&membership.key)?;
-        open.extend(held.filter(|held| held.row.extended_ms == membership.row.ends_ms));
-    }
-    Ok(open)
+    Ok(group::add_member(tx, realm, *user, *group, span, Provenance::Administrator, caller)?.into_inner().map(drop))
 }
 
 /// Takes a date off the list for good: the account or membership keeps the end date that it has now, if any.
@@ -184,8 +100,7 @@ fn open_membership_dates(tx: &Tx<'_>, realm: &RealmId, user: UserId) -> Result<V
 pub fn drop_held(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Caller) -> Decided<(), HeldError> {
     access::may(tx, &key.0, caller, Right::Administer)?;
     let Some(held) = tx.get::<HeldEndDates>(key)? else { return refuse(HeldError::NotHeld) };
-    record(tx, "held_end_date.drop", key, held.row.end_ms, caller)?;
-    tx.delete::<HeldEndDates>(key)?;
+    delete_held_date(tx, &held, caller)?;
     Ok(TxDecision::Commit(Ok(())))
 }
 

@@ -184,8 +184,63 @@ fn a_subgroup_that_was_renewed_with_its_parent_keeps_the_new_date() {
     for group in [ATLAS, MUONS] {
         join_group(&new, group, at(50));
     }
-    assert_eq!([ATLAS, MUONS].map(|group| apply(&new, group)), [Ok(false); 2]);
+    assert_eq!([ATLAS, MUONS].map(|group| apply(&new, group)), [Ok(false), Err(HeldError::NotHeld)]);
     assert_eq!([ATLAS, MUONS].map(|group| membership_end(&new, group)), [Some(at(50)); 2]);
+}
+
+#[test]
+fn a_new_end_in_the_parent_group_does_not_renew_a_subgroup() {
+    let last = world();
+    join_new_subgroup(&last, MUONS, ATLAS, at(6));
+    join_new_subgroup(&last, TRIGGER, MUONS, at(3));
+    let past = point(&last);
+    for (parent_ends, muons_end) in [(&[50][..], 6), (&[50, 8], 6), (&[5], 5), (&[5, 50], 5)] {
+        let new = restored(&past, 4);
+        for day in parent_ends {
+            join(&new, at(*day));
+        }
+        assert_eq!([ATLAS, MUONS, TRIGGER].map(|group| apply(&new, group)), [Ok(false), Ok(true), Ok(true)]);
+        assert_eq!([MUONS, TRIGGER].map(|group| membership_end(&new, group)), [Some(at(muons_end)), None]);
+    }
+}
+
+/// The console's "Undo" sets each of the changed memberships back.
+#[test]
+fn dates_stay_held_when_a_new_end_is_removed_again() {
+    let last = world();
+    join_new_subgroup(&last, MUONS, ATLAS, at(6));
+    let new = restored(&point(&last), 1);
+    join(&new, at(50));
+    for group in [ATLAS, MUONS] {
+        join_group(&new, group, 0);
+    }
+    assert_eq!([ATLAS, MUONS].map(|group| apply(&new, group)), [Ok(true); 2]);
+    assert_eq!([ATLAS, MUONS].map(|group| membership_end(&new, group)), [Some(at(10)), Some(at(6))]);
+}
+
+#[test]
+fn moving_a_group_does_not_renew_its_memberships() {
+    let last = world();
+    join_new_subgroup(&last, MUONS, ATLAS, at(6));
+    let new = restored(&point(&last), 1);
+    let parent = NewGroup { id: GroupId([10; 16]), name: "lhc".into(), ..NewGroup::default() };
+    new.decided(|tx| group::create(tx, &vo(), &parent, &root())).unwrap();
+    join_group(&new, parent.id, at(50));
+    new.decided(|tx| group::set_parent(tx, &vo(), ATLAS, Some(parent.id), &root())).unwrap();
+    assert_eq!([ATLAS, MUONS].map(|group| membership_end(&new, group)), [Some(at(50)); 2]);
+
+    assert_eq!([ATLAS, MUONS].map(|group| apply(&new, group)), [Ok(true); 2]);
+    assert_eq!([ATLAS, MUONS].map(|group| membership_end(&new, group)), [Some(at(10)), Some(at(6))]);
+}
+
+#[test]
+fn a_membership_that_a_move_creates_gets_the_held_date_too() {
+    let new = restored(&point(&world()), 1);
+    let parent = NewGroup { id: GroupId([10; 16]), name: "lhc".into(), ..NewGroup::default() };
+    new.decided(|tx| group::create(tx, &vo(), &parent, &root())).unwrap();
+    new.decided(|tx| group::set_parent(tx, &vo(), ATLAS, Some(parent.id), &root())).unwrap();
+    assert_eq!([parent.id, ATLAS].map(|group| apply(&new, group)), [Ok(true); 2]);
+    assert_eq!([parent.id, ATLAS].map(|group| membership_end(&new, group)), [Some(at(10)); 2]);
 }
 
 #[test]

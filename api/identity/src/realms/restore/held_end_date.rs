@@ -1,0 +1,82 @@
+//! The table of held end dates of accounts and memberships, and its audit events.
+
+use raft_store_core::{Abort, Level, Read, Set, SetId, Stored, Table, TableId, Through, Tx};
+use serde_json::{Value, json};
+
+use crate::access::{Allowed, Caller};
+use crate::group::ROOT;
+use crate::ids::{GroupId, RealmId, UserId};
+use crate::tables;
+
+/// An end date that does not count for now.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct HeldEndDate {
+    /// The date, cluster time in ms.
+    #[prost(uint64, tag = "1")]
+    pub end_ms: u64,
+    /// Since when it does not count, cluster time in ms.
+    #[prost(uint64, tag = "2")]
+    pub held_ms: u64,
+    /// The end date that applies meanwhile; zero: none. Release 0.3 ignores it, so a restore sets it only from cluster level 4 on.
+    #[prost(uint64, tag = "3")]
+    pub extended_ms: u64,
+}
+
+/// Held dates by realm, person and group. The group is [`ROOT`] for the end of the account itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct HeldEndDates;
+
+impl Table for HeldEndDates {
+    type Key = (RealmId, UserId, GroupId);
+    type Row = HeldEndDate;
+    type Indexes = ();
+    type Sets = (HeldDatesOfUser,);
+    const ID: TableId = tables::HELD_END_DATES;
+    const NAME: &'static str = "held end dates";
+    const SINCE: Level = Level::BACKUPS;
+}
+
+/// A person's held dates, under one guard.
+#[derive(Clone, Copy, Debug)]
+pub struct HeldDatesOfUser;
+
+impl Set for HeldDatesOfUser {
+    type Of = HeldEndDates;
+    type Prefix = (RealmId, UserId);
+    const ID: SetId = tables::HELD_DATES_OF_USER;
+    const THROUGH: Through = Through::Primary;
+    const SINCE: Level = Level::PEOPLE;
+    fn prefixes((realm, user, _): &(RealmId, UserId, GroupId), _: &HeldEndDate) -> Vec<(RealmId, UserId)> {
+        vec![(realm.clone(), *user)]
+    }
+}
+
+/// Removes at most `limit` held dates of a person who is being deleted; answers how many.
+pub(crate) fn purge(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, limit: usize) -> Result<usize, Abort> {
+    if tx.level() < HeldDatesOfUser::SINCE {
+        return Ok(0);
+    }
+    let found = tx.all::<HeldDatesOfUser>(&(realm.clone(), user))?;
+    for held in found.iter().take(limit) {
+        tx.delete::<HeldEndDates>(&held.key)?;
+    }
+    Ok(found.len().min(limit))
+}
+
+pub(super) fn record(
+    tx: &mut Tx<'_>,
+    what: &str,
+    (realm, user, group): &(RealmId, UserId, GroupId),
+    end_ms: u64,
+    caller: &Caller,
+) -> Result<(), Abort> {
+    let group = if *group == ROOT { Value::Null } else { group.to_string().into() };
+    let changes = json!({ "end_ms": end_ms, "group": group });
+    Allowed::proven(realm, caller).record(tx, what, &user.to_string(), changes)
+}
+
+/// Deletes a held date and audits that. The caller must have been authorized.
+pub(crate) fn delete_held_date(tx: &mut Tx<'_>, held: &Stored<HeldEndDates>, caller: &Caller) -> Result<(), Abort> {
+    record(tx, "held_end_date.drop", &held.key, held.row.end_ms, caller)?;
+    tx.delete::<HeldEndDates>(&held.key).map(drop)
+}

@@ -1,0 +1,61 @@
+//! Keeps held end dates in step with memberships, which pass their ends on to each other along the group tree.
+
+use raft_store_core::{Abort, Read as _, Set as _, Stored, Tx};
+
+use super::held_end_date::{HeldDatesOfUser, HeldEndDate, HeldEndDates};
+use crate::group::Memberships;
+use crate::ids::{GroupId, RealmId, UserId};
+
+/// The held date of a membership that now ends at `ends_ms`, unless the membership was given an end of its own since the restore.
+pub(crate) fn pending_held_date(
+    tx: &Tx<'_>,
+    key: &(RealmId, UserId, GroupId),
+    ends_ms: u64,
+) -> Result<Option<Stored<HeldEndDates>>, Abort> {
+    Ok(tx.get::<HeldEndDates>(key)?.filter(|held| held.row.extended_ms == ends_ms))
+}
+
+/// A change of a membership's end to that of the membership in the parent group; zero: no end.
+pub(crate) struct InheritedEnd {
+    pub(crate) group: GroupId,
+    pub(crate) old_ms: u64,
+    pub(crate) new_ms: u64,
+}
+
+/// Keeps the held dates of these memberships pending. Otherwise `apply_held` would take an inherited end for a renewal, and
+/// the membership would last as long as the parent's.
+pub(crate) fn keep_held_dates(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    user: UserId,
+    ends: &[InheritedEnd],
+) -> Result<(), Abort> {
+    // A user without held dates costs one guard, not one for each membership.
+    let has_set = tx.level() >= HeldDatesOfUser::SINCE;
+    if ends.is_empty() || (has_set && tx.all::<HeldDatesOfUser>(&(realm.clone(), user))?.is_empty()) {
+        return Ok(());
+    }
+    for end in ends {
+        if let Some(held) = pending_held_date(tx, &(realm.clone(), user, end.group), end.old_ms)? {
+            // Cannot fail with `Taken`: the table has no unique index.
+            let _ = tx.put::<HeldEndDates>(held.key, HeldEndDate { extended_ms: end.new_ms, ..held.row })?;
+        }
+    }
+    Ok(())
+}
+
+/// Holds the date of the membership in a moved group also for the memberships that the move has created in `new_parents`. Without
+/// the restore they would end on that date.
+pub(crate) fn copy_held_date(
+    tx: &mut Tx<'_>,
+    moved: &(RealmId, UserId, GroupId),
+    new_parents: &[GroupId],
+) -> Result<(), Abort> {
+    let Some(ends_ms) = tx.get::<Memberships>(moved)?.map(|membership| membership.row.ends_ms) else { return Ok(()) };
+    let Some(held) = pending_held_date(tx, moved, ends_ms)? else { return Ok(()) };
+    for parent in new_parents {
+        // Cannot fail with `Taken`: the table has no unique index.
+        let _ = tx.put::<HeldEndDates>((moved.0.clone(), moved.1, *parent), held.row.clone())?;
+    }
+    Ok(())
+}
