@@ -120,9 +120,9 @@ impl TestRealm {
         });
     }
 
-    /// Holds the end date of a membership as a restore does. The membership must end at `meanwhile_ms`.
+    /// Holds the end date of a membership as a restore does. The membership must have inherited the end `meanwhile_ms`.
     pub fn hold_end_date(&self, key: &(RealmId, UserId, GroupId), end_ms: u64, meanwhile_ms: u64) {
-        let held = HeldEndDate { end_ms, held_ms: NOW_MS, extended_ms: meanwhile_ms };
+        let held = HeldEndDate { end_ms, held_ms: NOW_MS, extended_ms: 0, inherited_ms: meanwhile_ms };
         self.commit(|tx| tx.put::<HeldEndDates>(key.clone(), held.clone()).unwrap().unwrap());
     }
 

@@ -73,7 +73,7 @@ struct HeldView {
     /// The role that ends.
     #[serde(skip_serializing_if = "Option::is_none")]
     role: Option<String>,
-    /// The end date that applies meanwhile: an extension from after the restore point, or the end of the membership in a parent group.
+    /// The end date that applies meanwhile: an extension from after the restore point, or the membership's current end.
     /// Absent: none applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     extended_ms: Option<u64>,
@@ -86,13 +86,15 @@ impl HeldView {
     fn new(seen: Seen<'_, View<'_>>, held: &Stored<HeldEndDates>) -> Result<Self, Abort> {
         let (_, user, group) = held.key;
         let group = Some(group).filter(|group| *group != ROOT);
+        let membership = group.map(|group| seen.membership(user, group)).transpose()?.flatten();
+        let current_end = membership.map_or(held.row.extended_ms, |membership| membership.row.ends_ms);
         Ok(Self {
             user: user.to_string(),
             user_name: seen.user(user)?.map(|user| user.row.user_name),
             group: group.map(|group| group.to_string()),
             group_name: group.map(|group| seen.full_name(group)).transpose()?.flatten(),
             role: None,
-            extended_ms: Some(held.row.extended_ms).filter(|end| *end != 0),
+            extended_ms: Some(current_end).filter(|end| *end != 0),
             end_ms: held.row.end_ms,
             held_ms: held.row.held_ms,
         })

@@ -169,6 +169,7 @@ pub fn add_member(
     let confirms_end = span.is_some_and(|span| span.ends_ms != 0)
         && tx.get::<Memberships>(&at)?.is_some_and(|stored| stored.row.ends_ms == ends_ms);
     let replaced = if confirms_end { restore::pending_held_date(tx, &at, ends_ms)? } else { None };
+    let replaced = replaced.filter(|held| span.is_some_and(|span| span.ends_ms != held.row.extended_ms));
     let changed = joining.len() > 0 || replaced.is_some();
     // A manager of a subgroup may not add anybody to the groups above it.
     if let Some(topmost) = joining.topmost().filter(|topmost| *topmost != group) {

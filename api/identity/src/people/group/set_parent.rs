@@ -129,7 +129,7 @@ pub fn set_parent(
         Ok(joinings) => {
             for (user, joining) in joinings {
                 joining.write(tx, realm, user, id, &allowed)?;
-                restore::copy_held_date(tx, &(realm.clone(), user, id), &joining.new_groups)?;
+                restore::copy_held_date(tx, &(realm.clone(), user, id), &joining.new_groups, caller)?;
             }
             Ok(TxDecision::Commit(Ok(moved)))
         }

@@ -58,8 +58,9 @@ pub(crate) fn put_all(tx: &mut Tx<'_>, of: UserId, other: UserId) {
     let policy = ScopePolicy { account: user.clone(), rule: 1, matching: 1, ..ScopePolicy::default() };
     let _ = tx.put::<ScopePolicies>((realm(), PolicyId(77)), policy).unwrap();
     let _ = tx.put::<LastLogins>((realm(), of), LastLogin { at_ms: 1 }).unwrap();
-    let _ =
-        tx.put::<HeldEndDates>((realm(), of, GROUP), HeldEndDate { end_ms: 1, held_ms: 1, extended_ms: 0 }).unwrap();
+    let _ = tx
+        .put::<HeldEndDates>((realm(), of, GROUP), HeldEndDate { end_ms: 1, held_ms: 1, ..Default::default() })
+        .unwrap();
     let request = GroupRequest { person: user.clone(), group: GROUP.0.to_vec(), state: 1, ..GroupRequest::default() };
     let _ = tx.put::<GroupRequests>((realm(), RequestId([5; 16])), request).unwrap();
     let applied = RegistrationRequest { account: user.clone(), ..RegistrationRequest::default() };

@@ -185,6 +185,6 @@ fn hold(tx: &mut Tx<'_>, key: (RealmId, UserId, GroupId), end_ms: u64, extended_
     record(tx, "held_end_date.hold", &key, end_ms, &Caller::system())?;
     let held_ms = tx.now().0;
     // Cannot fail with `Taken`: the table has no unique index.
-    let _ = tx.put::<HeldEndDates>(key, HeldEndDate { end_ms, held_ms, extended_ms })?;
+    let _ = tx.put::<HeldEndDates>(key, HeldEndDate { end_ms, held_ms, extended_ms, inherited_ms: 0 })?;
     Ok(true)
 }

@@ -59,8 +59,7 @@ pub fn apply_held(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Ca
         }
         is_open
     } else {
-        let membership =
-            tx.get::<Memberships>(key)?.filter(|membership| membership.row.ends_ms == held.row.extended_ms);
+        let membership = tx.get::<Memberships>(key)?.filter(|membership| held.row.applies_to(membership.row.ends_ms));
         if let Some(Stored { row, .. }) = &membership
             && let Err(error) = end_membership(tx, key, row, held.row.end_ms, caller)?
         {

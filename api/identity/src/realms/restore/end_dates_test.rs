@@ -219,6 +219,34 @@ fn dates_stay_held_when_a_new_end_is_removed_again() {
 }
 
 #[test]
+fn a_membership_without_an_end_always_gets_its_date_back() {
+    let last = world();
+    join_new_subgroup(&last, MUONS, ATLAS, at(6));
+    let new = restored(&point(&last), 1);
+    for (group, ends_ms) in [(ATLAS, at(50)), (MUONS, at(40)), (ATLAS, 0), (MUONS, 0)] {
+        join_group(&new, group, ends_ms);
+    }
+    assert_eq!((apply(&new, MUONS), membership_end(&new, MUONS)), (Ok(true), Some(at(6))));
+}
+
+#[test]
+fn an_extension_from_after_the_restore_point_is_never_taken_for_a_renewal() {
+    // It is specified again, as by an import; or it is cut by the parent's end, and that is undone.
+    for steps in [&[(MUONS, 8)][..], &[(ATLAS, 7), (MUONS, 8)], &[(ATLAS, 7), (ATLAS, 10), (MUONS, 8)]] {
+        let world = world();
+        join_new_subgroup(&world, MUONS, ATLAS, at(8));
+        let held = HeldEndDate { end_ms: at(6), extended_ms: at(8), ..HeldEndDate::default() };
+        let hold =
+            world.store.run(|tx| tx.put::<HeldEndDates>((vo(), ANNA, MUONS), held.clone()).map(TxDecision::Commit));
+        hold.unwrap().unwrap();
+        for (group, day) in steps {
+            join_group(&world, *group, at(*day));
+        }
+        assert_eq!((apply(&world, MUONS), membership_end(&world, MUONS)), (Ok(true), Some(at(6))), "{steps:?}");
+    }
+}
+
+#[test]
 fn moving_a_group_does_not_renew_its_memberships() {
     let last = world();
     join_new_subgroup(&last, MUONS, ATLAS, at(6));
@@ -239,6 +267,7 @@ fn a_membership_that_a_move_creates_gets_the_held_date_too() {
     let parent = NewGroup { id: GroupId([10; 16]), name: "lhc".into(), ..NewGroup::default() };
     new.decided(|tx| group::create(tx, &vo(), &parent, &root())).unwrap();
     new.decided(|tx| group::set_parent(tx, &vo(), ATLAS, Some(parent.id), &root())).unwrap();
+    assert_eq!(new.events().last().unwrap()["what"], "held_end_date.hold");
     assert_eq!([parent.id, ATLAS].map(|group| apply(&new, group)), [Ok(true); 2]);
     assert_eq!([parent.id, ATLAS].map(|group| membership_end(&new, group)), [Some(at(10)); 2]);
 }

@@ -17,9 +17,21 @@ pub struct HeldEndDate {
     /// Since when it does not count, cluster time in ms.
     #[prost(uint64, tag = "2")]
     pub held_ms: u64,
-    /// The end date that applies meanwhile; zero: none. Release 0.3 ignores it, so a restore sets it only from cluster level 4 on.
+    /// An extension from after the restore point, which applies meanwhile; zero: none. Release 0.3 ignores it, so it is set only from
+    /// cluster level 4 on.
     #[prost(uint64, tag = "3")]
     pub extended_ms: u64,
+    /// The end that the membership last inherited from a parent group; zero: none. It is set at every cluster level: release 0.3
+    /// ignores it and takes an inherited end for a renewal, as it would without this field.
+    #[prost(uint64, tag = "4")]
+    pub inherited_ms: u64,
+}
+
+impl HeldEndDate {
+    /// Whether the date still applies to a membership that now ends at `ends_ms`, which means that this end is not a renewal.
+    pub(super) fn applies_to(&self, ends_ms: u64) -> bool {
+        [0, self.extended_ms, self.inherited_ms].contains(&ends_ms)
+    }
 }
 
 /// Held dates by realm, person and group. The group is [`ROOT`] for the end of the account itself.

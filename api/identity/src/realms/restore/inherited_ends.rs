@@ -2,7 +2,8 @@
 
 use raft_store_core::{Abort, Read as _, Set as _, Stored, Tx};
 
-use super::held_end_date::{HeldDatesOfUser, HeldEndDate, HeldEndDates};
+use super::held_end_date::{HeldDatesOfUser, HeldEndDate, HeldEndDates, record};
+use crate::access::Caller;
 use crate::group::Memberships;
 use crate::ids::{GroupId, RealmId, UserId};
 
@@ -12,7 +13,7 @@ pub(crate) fn pending_held_date(
     key: &(RealmId, UserId, GroupId),
     ends_ms: u64,
 ) -> Result<Option<Stored<HeldEndDates>>, Abort> {
-    Ok(tx.get::<HeldEndDates>(key)?.filter(|held| held.row.extended_ms == ends_ms))
+    Ok(tx.get::<HeldEndDates>(key)?.filter(|held| held.row.applies_to(ends_ms)))
 }
 
 /// A change of a membership's end to that of the membership in the parent group; zero: no end.
@@ -38,7 +39,7 @@ pub(crate) fn keep_held_dates(
     for end in ends {
         if let Some(held) = pending_held_date(tx, &(realm.clone(), user, end.group), end.old_ms)? {
             // Cannot fail with `Taken`: the table has no unique index.
-            let _ = tx.put::<HeldEndDates>(held.key, HeldEndDate { extended_ms: end.new_ms, ..held.row })?;
+            let _ = tx.put::<HeldEndDates>(held.key, HeldEndDate { inherited_ms: end.new_ms, ..held.row })?;
         }
     }
     Ok(())
@@ -50,12 +51,15 @@ pub(crate) fn copy_held_date(
     tx: &mut Tx<'_>,
     moved: &(RealmId, UserId, GroupId),
     new_parents: &[GroupId],
+    caller: &Caller,
 ) -> Result<(), Abort> {
     let Some(ends_ms) = tx.get::<Memberships>(moved)?.map(|membership| membership.row.ends_ms) else { return Ok(()) };
     let Some(held) = pending_held_date(tx, moved, ends_ms)? else { return Ok(()) };
     for parent in new_parents {
+        let key = (moved.0.clone(), moved.1, *parent);
+        record(tx, "held_end_date.hold", &key, held.row.end_ms, caller)?;
         // Cannot fail with `Taken`: the table has no unique index.
-        let _ = tx.put::<HeldEndDates>((moved.0.clone(), moved.1, *parent), held.row.clone())?;
+        let _ = tx.put::<HeldEndDates>(key, held.row.clone())?;
     }
     Ok(())
 }

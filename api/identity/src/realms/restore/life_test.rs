@@ -188,7 +188,7 @@ fn bytes_of_each_record() {
         backup: "backup-1".into(),
         next_revision: 0,
     };
-    let held = HeldEndDate { end_ms: 1, held_ms: 2, extended_ms: 0 };
+    let held = HeldEndDate { end_ms: 1, held_ms: 2, ..Default::default() };
     let records = [("past life", life.encode_to_vec()), ("held end date", held.encode_to_vec())];
     let lines = records.iter().fold(String::new(), |text, (name, bytes)| text + &format!("{name}: {}\n", hex(bytes)));
     compare("records-restore.txt", &lines);

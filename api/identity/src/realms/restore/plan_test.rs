@@ -372,7 +372,10 @@ fn bytes_of_each_record() {
     ];
     let records = [
         ("held end of a role", HeldRoleEnd { end_ms: 1, held_ms: 2, extended_ms: 3 }.encode_to_vec()),
-        ("fields of a held end date", HeldEndDate { extended_ms: 3, ..Default::default() }.encode_to_vec()),
+        (
+            "fields of a held end date",
+            HeldEndDate { extended_ms: 3, inherited_ms: 4, ..Default::default() }.encode_to_vec(),
+        ),
         ("administrative role in its key", roles[0].to_bytes()),
         ("application role in its key", roles[1].to_bytes()),
         (
