@@ -61,6 +61,9 @@ pub(crate) fn membership_from(membership: proto::Membership) -> io::Result<Membe
     if configs.is_empty() && nodes.is_empty() {
         return Ok(Membership::default());
     }
+    if configs.iter().any(BTreeSet::is_empty) {
+        return Err(malformed("membership"));
+    }
     Membership::new(configs, nodes).map_err(|_| malformed("membership"))
 }
 

@@ -25,7 +25,7 @@ fn membership() -> Membership {
 }
 
 /// Encodes as golden, and reads back as the same.
-fn record(payload: EntryPayload<Proposal, u64, PeerNode>, golden: &str) {
+fn record(payload: EntryPayload<Proposal, Membership>, golden: &str) {
     let entry = Entry { log_id: id(), payload };
     let record = record_to(&entry);
     assert_eq!(hex(&record), golden);
@@ -100,4 +100,10 @@ fn what_lacks_a_part_is_malformed() {
     let voters = proto::VoterSet { voters: vec![1] };
     let nodeless = proto::Membership { configs: vec![voters], nodes: Vec::new() };
     assert!(membership_from(nodeless).is_err(), "a voter that is no node");
+}
+
+#[test]
+fn a_membership_with_an_empty_set_of_voters_is_malformed() {
+    let nodes = vec![proto::Member { id: 1, address: "one:1".to_owned() }];
+    assert!(membership_from(proto::Membership { configs: vec![proto::VoterSet::default()], nodes }).is_err());
 }

@@ -54,10 +54,9 @@ impl Duties {
 
     /// Reports what has stopped Raft from within.
     async fn raft_ends(&self) {
-        // These change with the role alone, and end with Raft. The others change several times with each entry, and whoever
-        // waits for them is woken each time.
-        let mut roles = self.cluster.raft.server_metrics();
-        while roles.changed().await.is_ok() {}
+        // This channel closes when Raft stops. So do those of the metrics, but they would wake this task for every entry.
+        let mut votes = self.cluster.raft.watch_vote_progress();
+        while votes.changed().await.is_ok() {}
         let running = self.cluster.raft.metrics().borrow_watched().running_state.clone();
         match running {
             Err(fatal) if !self.stop.is_cancelled() => self.faults().report(why(&fatal)),

@@ -28,7 +28,7 @@ const GREET_SOON: Duration = Duration::from_millis(100);
 const PROBE: Duration = Duration::from_millis(100);
 /// Time between two checks whether to stand for election.
 const CAMPAIGN: Duration = Duration::from_millis(100);
-/// A leader's lease: before it is over no voter grants a vote (the longest election time-out).
+/// A leader's lease: before it is over no voter votes for another node (the longest election time-out).
 const LEASE: Duration = Duration::from_millis(800);
 /// How much later each next voter stands for election: by then the one before it has won, so they don't split the vote.
 const IN_TURN: Duration = Duration::from_millis(300);
@@ -372,7 +372,26 @@ enum Step {
     Demote(u64),
     /// This leader is to read only, so another has to lead.
     HandOver,
-    /// Ends a joint membership whose leader was lost between its two entries.
+    /// Ends a joint membership whose leader was lost between its two entries. Only leaders up to release 0.3 write one.
     Flatten,
     Settle(u64),
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::single_node::one_node;
+    use crate::types::Membership;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_joint_membership_of_an_earlier_leader_is_ended() {
+        let (_folder, node) = one_node().await;
+        let nodes: BTreeMap<u64, PeerNode> = node.cluster.members().into_iter().collect();
+        let joint = Membership::new(vec![BTreeSet::from([1]); 2], nodes).unwrap();
+        let written = node.raft.append_membership(joint, openraft::EntryPayload::Blank, []).await.unwrap();
+        let wait = node.raft.wait(Some(Duration::from_secs(60)));
+        let changed = wait.metrics(|metrics| *metrics.membership_config.log_id() > Some(written.log_id), "a change");
+        assert_eq!(changed.await.unwrap().membership_config.membership().get_joint_config().len(), 1);
+        node.shutdown().await;
+    }
 }

@@ -1,5 +1,6 @@
 //! The type configuration for openraft. Its types never leave this crate, nor reach disk or wire by derived serde.
 
+use std::collections::BTreeMap;
 use std::fmt;
 
 use bytes::Bytes;
@@ -71,7 +72,9 @@ impl openraft::RaftTypeConfig for TypeConfig {
     type Term = u64;
     type LeaderId = openraft::impls::leader_id_adv::LeaderId<u64, u64>;
     type Vote = openraft::impls::Vote<Self::LeaderId>;
-    type Payload = openraft::EntryPayload<Proposal, u64, PeerNode>;
+    type Membership = Membership;
+    type MembershipEdit = openraft::ChangeMembers<u64, PeerNode>;
+    type Payload = openraft::EntryPayload<Proposal, Membership>;
     type Entry = openraft::Entry<Self::LeaderId, Self::Payload>;
     type Responder<T>
         = Callback<T>
@@ -96,3 +99,9 @@ pub(crate) type Entry = <TypeConfig as openraft::RaftTypeConfig>::Entry;
 pub(crate) type SnapshotMeta = SnapshotMetaOf<TypeConfig>;
 pub(crate) type Snapshot = SnapshotOf<TypeConfig, crate::machine::SnapshotSource>;
 pub(crate) type Raft = openraft::Raft<TypeConfig, crate::machine::Machine>;
+
+/// All members, including those whose removal is not committed yet and can still be undone.
+pub(crate) fn members_until_removal(metrics: &openraft::RaftMetrics<TypeConfig>) -> BTreeMap<u64, &PeerNode> {
+    let nodes = metrics.committed_membership_config.nodes().chain(metrics.membership_config.nodes());
+    nodes.map(|(id, node)| (*id, node)).collect()
+}

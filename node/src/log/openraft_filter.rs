@@ -2,7 +2,7 @@
 //!
 //! openraft logs an error for each request or heartbeat that is in flight when it stops, even if the stop was requested. When it
 //! stops because of a failure, it logs the cause in other lines, which are kept. It also logs a warning for each attempt to reach
-//! a follower that is down, dozens a second.
+//! a follower that is down, many times a second.
 
 use std::collections::VecDeque;
 use std::fmt;

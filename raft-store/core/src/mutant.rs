@@ -73,7 +73,7 @@ mutants! {
     GraceFromReceipt = "grace-from-receipt",
     /// A heartbeat is answered without asking Raft which leader it knows.
     HeartbeatUnasked = "heartbeat-answered-unasked",
-    /// A read relies on openraft's confirmation, which counts late responses to appends.
+    /// A late response to an append counts as the response to a newer heartbeat, and so confirms a read.
     ConfirmedByAppends = "read-confirmed-by-appends",
 }
 

@@ -51,9 +51,6 @@ pub(crate) async fn ask(
 impl Agreeing {
     /// Starts the tasks; they end when `stop` is cancelled.
     pub(crate) fn start(self) {
-        if self.cluster.quarantine.has_left() {
-            self.cluster.raft.runtime_config().elect(false);
-        }
         let this = Arc::new(self);
         let (answering, beginning) = (Arc::clone(&this), Arc::clone(&this));
         tokio::spawn(async move { answering.answer().await });

@@ -20,6 +20,7 @@ use super::nodes::{KnownNode, NodeState, all_nodes};
 use super::roles::NOT_YET;
 use super::rotate::Bundle;
 use crate::trust::{JoinToken, PeerAddress, cluster_record, join_tokens, rotation};
+use crate::types::members_until_removal;
 
 /// Time between two checks whether the authority is still being rotated.
 const LOOK_AGAIN: Duration = Duration::from_millis(100);
@@ -93,10 +94,12 @@ impl ClusterControl for Cluster {
     fn status(&self) -> ClusterStatus {
         let metrics = self.raft.metrics();
         let metrics = metrics.borrow_watched().clone();
-        let halves = metrics.membership_config.membership().get_joint_config();
+        // Operators act on a promotion or removal that they see, so it is shown only once it is committed.
+        let halves = metrics.committed_membership_config.membership().get_joint_config();
+        let nodes = members_until_removal(&metrics);
         let index = |id: Option<crate::types::LogId>| id.map_or(0, |id| id.index);
         let (room, now, records) = (self.space.seen(), self.env.boot(), self.records());
-        let members = metrics.membership_config.nodes().map(|(id, node)| {
+        let members = nodes.iter().map(|(id, node)| {
             let own = *id == self.node;
             let record = records.iter().find(|record| record.id == *id);
             let heard = self.peers.lately(*id, now);
@@ -238,7 +241,26 @@ impl ClusterControl for Cluster {
 
 #[cfg(test)]
 mod tests {
+    use openraft::ChangeMembers;
+
     use super::*;
+    use crate::single_node::one_node;
+    use crate::types::PeerNode;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn an_uncommitted_promotion_is_not_reported() {
+        let (_folder, node) = one_node().await;
+        let unreachable = PeerNode { address: crate::ports::free().unwrap().to_string() };
+        node.raft.add_learner(2, unreachable, false).await.unwrap();
+        let wait = node.raft.wait(None);
+        tokio::select! {
+            result = node.raft.change_membership(ChangeMembers::AddVoterIds([2].into()), false) => panic!("{result:?}"),
+            appended = wait.voter_ids([1, 2], "the promotion is appended") => drop(appended.unwrap()),
+        }
+        let voters: Vec<bool> = node.cluster.status().members.iter().map(|member| member.voter).collect();
+        assert_eq!(voters, [true, false]);
+        node.shutdown().await;
+    }
 
     #[test]
     fn a_node_votes_once_the_change_that_makes_it_a_voter_is_through() {

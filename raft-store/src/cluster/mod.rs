@@ -18,7 +18,7 @@ mod transfer;
 mod upgrade;
 
 pub(crate) use admit::{JoinRefused, ask_to_join};
-pub(crate) use catching_up::{CatchingUp, MOST_BYTES};
+pub(crate) use catching_up::{CatchingUp, LogRetention, MOST_BYTES};
 pub(crate) use files::NodeFiles;
 pub(crate) use handover::SYNC_STALL;
 pub(crate) use health::Reports;

@@ -87,7 +87,7 @@ impl Cluster {
         let Some((_, peer)) = self.members().into_iter().find(|(id, _)| *id == member) else { return };
         // A pre-vote changes nothing, and its answer has the vote that the member holds.
         let nobody = Vote::new(0, self.node);
-        let request = proto::VoteRequest { vote: Some(vote_to(&nobody)), last: None, leadership_transfer: false };
+        let request = proto::VoteRequest { vote: Some(vote_to(&nobody)), ..proto::VoteRequest::default() };
         let mut client = self.client(member, &peer.address);
         let Ok(Ok(answer)) = tokio::time::timeout(SAYS, client.pre_vote(request)).await else { return };
         let Ok(vote) = vote_from(answer.into_inner().vote) else { return };

@@ -16,6 +16,7 @@ use super::{Cluster, status};
 use crate::proto;
 use crate::trust::events;
 use crate::trust::rotation::JoinTokensNotBefore;
+use crate::types::members_until_removal;
 
 /// How long a change of membership may take.
 pub(super) const TAKES: Duration = Duration::from_secs(10);
@@ -24,7 +25,7 @@ pub(super) const LOOK_AGAIN: Duration = Duration::from_millis(100);
 
 impl Cluster {
     pub(super) fn known(&self, node: u64) -> bool {
-        self.members().iter().any(|(id, _)| *id == node)
+        members_until_removal(&self.raft.metrics().borrow_watched()).contains_key(&node)
     }
 
     /// Fails if there is no quorum now, or if too few of the voters that would be left answer.
@@ -111,14 +112,14 @@ impl Cluster {
         if self.voters().contains(&node) {
             self.change_members(ChangeMembers::RemoveVoters(gone.clone()), false).await?;
         }
-        if self.known(node) {
+        if self.members().iter().any(|(id, _)| *id == node) {
             self.change_members(ChangeMembers::RemoveNodes(gone), false).await?;
         }
         self.channels.forget(node);
         Ok(())
     }
 
-    /// Makes one membership change, by joint consensus. `retain`: voters that lose their vote stay as learners.
+    /// Makes one membership change and waits for its commit. `retain`: voters that lose their vote stay as learners.
     pub(crate) async fn change_members(
         &self,
         change: ChangeMembers<u64, crate::types::PeerNode>,

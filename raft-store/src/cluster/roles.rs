@@ -1,6 +1,7 @@
 //! Voters and readers. A node's record says which it is to be, and the leader changes Raft's membership accordingly
 //! (`duties.rs`).
 
+use openraft::async_runtime::WatchReceiver as _;
 use raft_store_core::cluster::ClusterError;
 use raft_store_core::{Level, NodeId, Read as _, Request, TxDecision};
 
@@ -93,10 +94,12 @@ impl Cluster {
         if self.comes_to_vote(node.0, false).await { Ok(()) } else { Err(ClusterError::Busy) }
     }
 
-    /// Waits until the node votes, or no longer does, as this node sees it. Returns whether it came to that in time.
+    /// Waits until the node votes, or no longer does, in the committed membership. Returns whether it came to that in time.
     async fn comes_to_vote(&self, node: u64, vote: bool) -> bool {
         let since = self.env.boot();
-        while self.voters().contains(&node) != vote {
+        let metrics = self.raft.metrics();
+        let is_voter = || metrics.borrow_watched().committed_membership_config.voter_ids().any(|voter| voter == node);
+        while is_voter() != vote {
             if self.env.boot().saturating_sub(since) > TAKES {
                 return false;
             }

@@ -1,4 +1,4 @@
-//! Handing leadership over (store.md 19). A transfer has no abort, so it is begun only when it will succeed.
+//! Handing leadership over (store.md 19). A failed transfer stops writes until the next election, so the target is checked first.
 
 use openraft::Instant as _;
 use openraft::async_runtime::WatchReceiver;
@@ -10,6 +10,7 @@ use tonic::Status;
 
 use super::{Cluster, status};
 use crate::proto;
+use crate::types::Vote;
 
 /// A target further behind than this is refused.
 const NEARLY: u64 = 1_000;
@@ -21,6 +22,10 @@ const DRAINS: Duration = Duration::from_millis(500);
 const TAKES: Duration = Duration::from_secs(2);
 /// Between two questions to the target whether it leads. Most often it has told by then.
 const ASKED: Duration = Duration::from_millis(100);
+
+fn not_taken_over() -> ClusterError {
+    ClusterError::Unsafe("the target did not take over in time".to_owned())
+}
 
 impl Cluster {
     /// The voters this leader could hand over to, best first.
@@ -84,12 +89,21 @@ impl Cluster {
             return Err(ClusterError::NoSuchMember(NodeId(to)));
         }
         let to = self.pick(to).await?;
-        // Drained first: a target that lacks an entry would refuse, and until the lease ends nothing is written.
+        // Drained first: a target that lacks an entry would refuse, and until the next election nothing is written.
         let _paused = self.proposer.pause();
         self.drained(to).await?;
         let failed = |_| ClusterError::Store(raft_store_core::StoreError::Stopped);
+        let mut votes = self.raft.watch_vote_progress();
+        let term = self.raft.metrics().borrow_watched().current_term;
         self.raft.trigger().transfer_leader(to).await.map_err(failed)?;
-        self.wait_leader(to).await
+        // A leader whose transfer expires stands for election. If it wins, proposals must not stay paused.
+        let is_reelection =
+            |vote: Vote| vote.committed && vote.leader_id.node_id == self.node && vote.leader_id.term > term;
+        tokio::select! {
+            biased;
+            result = self.wait_leader(to) => result,
+            Ok(_) = votes.wait_until(|vote| vote.is_some_and(is_reelection)) => Err(not_taken_over()),
+        }
     }
 
     /// Waits until everything proposed is at the target.
@@ -122,7 +136,7 @@ impl Cluster {
                 }
             }
         });
-        waited.await.map_err(|_| ClusterError::Unsafe("the target did not take over in time".to_owned()))?;
+        waited.await.map_err(|_| not_taken_over())?;
         Ok(to)
     }
 

@@ -293,7 +293,7 @@ async fn a_snapshot_is_rebuilt_only_if_the_log_does_not_continue_it() {
     let folder = TempDir::new().unwrap();
     let mut disk = Disk::open(folder.path()).unwrap();
     let snapshot_at_start = async |disk: &mut Disk| {
-        disk.machine.rebuild_outdated_snapshot(&disk.log).await.unwrap();
+        openraft::StorageHelper::new(&mut disk.log, &mut disk.machine).with_id(1).get_initial_state().await.unwrap();
         disk.machine.get_current_snapshot().await.unwrap().unwrap().meta.last_log_id.unwrap().index
     };
     disk.append(1, 0, 10).await;

@@ -16,7 +16,6 @@ use std::io;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
 
-use openraft::LogIdOptionExt as _;
 use openraft::storage::{EntryResponder, RaftSnapshotBuilder, RaftStateMachine};
 use parking_lot::Mutex;
 use raft_store_core::apply::Position;
@@ -36,7 +35,7 @@ pub(crate) use waiters::Waiters;
 use crate::agreement::Hasher;
 use crate::clock::ClusterClock;
 use crate::convert::{log_id_from, malformed, stored_membership_from};
-use crate::disk::{Database, LogStore, StateView};
+use crate::disk::{Database, StateView};
 use crate::env::SharedEnv;
 use crate::proto;
 use crate::types::{LogId, Snapshot, SnapshotMeta, StoredMembership, TypeConfig};
@@ -131,24 +130,6 @@ impl Machine {
             observer: Mutex::new(None),
             hasher: Hasher::default(),
         })))
-    }
-
-    /// Rebuilds the snapshot if it ends before the log starts. To be called before Raft starts.
-    ///
-    /// A crash during a snapshot install can leave the new state with the old snapshot, which a leader would send to a lagging
-    /// follower again and again. openraft 0.10.0-alpha.37 rebuilds only a missing snapshot (its `storage/helper.rs`).
-    ///
-    /// # Errors
-    /// When the disk fails.
-    pub(crate) async fn rebuild_outdated_snapshot(&self, log: &LogStore) -> io::Result<()> {
-        let applied = self.0.progress.lock().log_id;
-        // Raft purges a log that ends before the state when it starts.
-        let log_start = if log.last() < applied { applied.next_index() } else { log.floor() };
-        if self.0.snapshots.current().is_some_and(|snapshot| snapshot.meta.last_log_id.next_index() < log_start) {
-            tracing::info!(log_start, "the snapshot ends before the log starts; it is rebuilt");
-            self.clone().build_snapshot().await?;
-        }
-        Ok(())
     }
 }
 

@@ -62,7 +62,7 @@ impl Announced {
 /// What a member had acknowledged to this leader.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Acknowledged {
-    last: LogId,
+    pub(super) last: LogId,
     /// The vote by which this node leads.
     leader: Vote,
 }

@@ -1,6 +1,6 @@
 //! openraft's view of a peer.
 
-use std::future::{Future, ready};
+use std::future::Future;
 use std::io;
 use std::sync::Arc;
 use std::time::Duration;
@@ -9,32 +9,31 @@ use futures::future::BoxFuture;
 use futures::stream::{BoxStream, Stream, StreamExt};
 use openraft::errors::{NetworkError, RPCError, ReplicationClosed, StreamingError, Timeout, Unreachable};
 use openraft::network::v2::RaftNetworkV2;
-use openraft::network::{RPCOption, RPCTypes, RaftNetworkFactory};
+use openraft::network::{Backoff, RPCOption, RPCTypes, RaftNetworkFactory};
 use openraft::raft::{
-    AppendEntriesRequest, AppendEntriesResponse, SnapshotResponse, StreamAppendError, StreamAppendResult,
-    TransferLeaderError, TransferLeaderRequest, TransferLeaderResponse, VoteRequest, VoteResponse,
+    AppendEntriesRequest, AppendError, AppendResult, SnapshotResponse, TransferLeaderError, TransferLeaderRequest,
+    TransferLeaderResponse, VoteRequest, VoteResponse,
 };
+use raft_store_core::Mutant;
+use tokio_util::task::AbortOnDropHandle;
 use tonic::transport::Channel;
 
 use super::announce::{Announced, Replicated};
-use super::beats::{BeatLine, Beats};
 use super::channels::{Channels, Purpose};
 use super::commits::overtaken;
 use super::gate::Gate;
 use super::heartbeat_acks::HeartbeatAcks;
 use super::line::Line;
-use super::log_gaps::end_at_gap;
 use super::{heartbeat, keep_alive, snapshots};
-use crate::cluster::{CatchingUp, Reach};
+use crate::cluster::{CatchingUp, LogRetention, Reach};
 use crate::convert::{log_id_from, log_id_to, malformed, optional_log_id_from, record_to, vote_from, vote_to};
-use crate::disk::LogStore;
 use crate::env::SharedEnv;
 use crate::fault::Faults;
 use crate::machine::SnapshotSource;
 use crate::metrics::PeerFailures;
 use crate::proto::peer_client::PeerClient;
 use crate::proto::{self, append_response, transfer_response};
-use crate::types::{LeaderId, PeerNode, Snapshot, TypeConfig, Vote};
+use crate::types::{LogId, PeerNode, Snapshot, TypeConfig, Vote};
 
 /// Makes network clients.
 #[derive(Clone)]
@@ -50,7 +49,6 @@ pub(crate) struct NetworkFactory {
     pub(crate) reach: Arc<Reach>,
     pub(crate) catching_up: Arc<CatchingUp>,
     pub(crate) faults: Arc<Faults>,
-    pub(crate) log: LogStore,
 }
 
 impl NetworkFactory {
@@ -69,7 +67,7 @@ impl NetworkFactory {
             catching_up: Arc::clone(&self.catching_up),
             faults: Arc::clone(&self.faults),
         };
-        Network { peer, purpose, beats: Beats::default(), log: self.log.clone() }
+        Network { peer, purpose, heartbeats: None, snapshot: None }
     }
 }
 
@@ -92,7 +90,7 @@ impl RaftNetworkFactory<TypeConfig> for NetworkFactory {
 /// Between two tries to reach a peer that is not there. Less than a heartbeat: a peer that is back is found at once.
 const REFUSED_PAUSE: Duration = Duration::from_millis(80);
 
-/// How long a stream may take to open. openraft gives it less than a heartbeat's interval, which is too short over a long
+/// How long a stream may take to open. openraft suggests less than a heartbeat's interval, which is too short over a long
 /// way: the stream would never be there.
 const OPENS: Duration = Duration::from_secs(2);
 
@@ -100,12 +98,22 @@ const OPENS: Duration = Duration::from_secs(2);
 pub(crate) struct Network {
     peer: Peer,
     purpose: Purpose,
-    beats: Beats,
-    log: LogStore,
+    /// The stream of the previous heartbeat, if that got a response.
+    heartbeats: Option<HeartbeatStream>,
+    snapshot: Option<SnapshotTransfer>,
+}
+
+/// A snapshot that is being sent.
+///
+/// While a leader has no quorum, openraft drops its call every few seconds and repeats it. A transfer that started again each time might
+/// never reach the very follower that the quorum lacks, so it continues in a task until openraft drops the client.
+struct SnapshotTransfer {
+    last: Option<LogId>,
+    task: AbortOnDropHandle<Result<Vote, tonic::Status>>,
+    retention: LogRetention,
 }
 
 /// The peer, and what is known of it.
-#[derive(Clone)]
 struct Peer {
     from: u64,
     target: u64,
@@ -122,6 +130,7 @@ struct Peer {
 }
 
 type RpcError = RPCError<TypeConfig>;
+type HeartbeatStream = Line<proto::HeartbeatRequest, proto::HeartbeatResponse>;
 
 fn append_to(request: &AppendEntriesRequest<TypeConfig>) -> proto::AppendRequest {
     proto::AppendRequest {
@@ -132,12 +141,13 @@ fn append_to(request: &AppendEntriesRequest<TypeConfig>) -> proto::AppendRequest
     }
 }
 
-fn append_result(response: proto::AppendResponse) -> io::Result<StreamAppendResult<TypeConfig>> {
+fn append_result(response: proto::AppendResponse) -> io::Result<AppendResult<TypeConfig>> {
     use append_response::Result as Answer;
     Ok(match response.result.ok_or_else(|| malformed("append response"))? {
         Answer::Matched(matched) => Ok(optional_log_id_from(matched.log_id)?),
-        Answer::Conflict(log_id) => Err(StreamAppendError::Conflict(log_id_from(log_id)?)),
-        Answer::Higher(vote) => Err(StreamAppendError::HigherVote(vote_from(Some(vote))?)),
+        // The protocol has no hint about the follower's log, so openraft finds the last common entry by binary search.
+        Answer::Conflict(log_id) => Err(AppendError::Conflict { log_id: log_id_from(log_id)?, hint: None }),
+        Answer::Higher(vote) => Err(AppendError::HigherVote(vote_from(Some(vote))?)),
     })
 }
 
@@ -179,22 +189,9 @@ impl Peer {
         }
     }
 
-    /// Opens a stream by `call`. On failure it waits a little, not to spin while a peer is down: openraft's own backoff is not
-    /// asked for when a stream never began.
-    async fn open<A>(
-        &self,
-        call: impl Future<Output = Result<tonic::Response<tonic::Streaming<A>>, tonic::Status>>,
-    ) -> Result<tonic::Streaming<A>, RpcError> {
-        let opened = self.try_open(call).await;
-        if opened.is_err() {
-            tokio::time::sleep(REFUSED_PAUSE).await;
-        }
-        opened
-    }
-
-    /// One try to open a stream. A peer that announces less than this leader knows it had is refused from here on: of its
+    /// Opens a stream. A peer that announces less than this leader knows it had is refused from here on: of its
     /// answers openraft sees none (store.md 15).
-    async fn try_open<A>(
+    async fn open<A>(
         &self,
         call: impl Future<Output = Result<tonic::Response<tonic::Streaming<A>>, tonic::Status>>,
     ) -> Result<tonic::Streaming<A>, RpcError> {
@@ -216,27 +213,26 @@ impl Peer {
         Ok(answers)
     }
 
-    /// Sends a heartbeat of `leader` and records its acknowledgement, even if openraft no longer waits for it.
-    async fn beat(
-        self,
-        line: Option<BeatLine>,
-        leader: LeaderId,
-        request: proto::HeartbeatRequest,
-    ) -> Result<(proto::HeartbeatResponse, BeatLine), RpcError> {
-        let sent = self.acks.register(leader);
-        let (response, line) = self.exchange_heartbeat(line, request).await?;
-        if heartbeat::accepts_leader(&response) {
-            self.acks.acknowledge(self.target, sent);
+    /// Completes when the peer acknowledges another append, and only with the deliberate bug that takes this for the response to
+    /// a heartbeat.
+    async fn mutant_append_ack(&self) {
+        if !Mutant::ConfirmedByAppends.lives() {
+            return std::future::pending().await;
         }
-        Ok((response, line))
+        let matched = || self.replicated.to(self.target).map(|acknowledged| acknowledged.last);
+        let before = matched();
+        while matched() <= before {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
     }
 
-    /// Sends a heartbeat and waits for its response, on the previous heartbeat's stream if that is still open.
+    /// Sends a heartbeat and waits for its response, on the previous heartbeat's stream if that is still open. It needs no time
+    /// limit: pings close the connection to a peer that has gone, and a later heartbeat would not get an earlier response.
     async fn exchange_heartbeat(
         &self,
-        line: Option<BeatLine>,
+        line: Option<HeartbeatStream>,
         request: proto::HeartbeatRequest,
-    ) -> Result<(proto::HeartbeatResponse, BeatLine), RpcError> {
+    ) -> Result<(proto::HeartbeatResponse, HeartbeatStream), RpcError> {
         if let Some(line) = line
             && let Ok(answered) = line.ask(request).await
         {
@@ -246,9 +242,35 @@ impl Peer {
         let mut client = self.client.clone();
         let line = Line::open(async |requests| {
             let call = async move { client.heartbeat(requests).await };
-            self.open(call).await
+            let opened = self.open(call).await;
+            if opened.is_err() {
+                // openraft has no backoff for heartbeats, and every read asks for one.
+                tokio::time::sleep(REFUSED_PAUSE).await;
+            }
+            opened
         });
         line.await?.ask(request).await.map_err(|status| self.failed(RPCTypes::AppendEntries, &status))
+    }
+
+    fn start_snapshot(&self, vote: Vote, snapshot: Snapshot) -> SnapshotTransfer {
+        let (node, last, env) = (self.target, snapshot.meta.last_log_id, self.env.clone());
+        let (index, since) = (last.map_or(0, |last| last.index), env.boot());
+        tracing::info!(node, index, "a snapshot is being sent");
+        let retention = self.catching_up.start_transfer(node, index);
+        let (client, faults) = (self.client.clone(), Arc::clone(&self.faults));
+        let sending = snapshots::send(client, vote, snapshot, self.cluster_id.clone(), env.clone(), faults);
+        let task = tokio::spawn(async move {
+            let sent = sending.await;
+            let took_ms = env.boot().saturating_sub(since).as_millis();
+            match &sent {
+                Ok(_) => tracing::info!(node, index, took_ms, "a snapshot was installed"),
+                Err(status) => {
+                    tracing::warn!(node, code = ?status.code(), error = status.message(), "a snapshot was not taken");
+                }
+            }
+            sent
+        });
+        SnapshotTransfer { last, task: AbortOnDropHandle::new(task), retention }
     }
 
     async fn ask_vote(
@@ -260,7 +282,8 @@ impl Peer {
         let request = proto::VoteRequest {
             vote: Some(vote_to(&rpc.vote)),
             last: rpc.last_log_id.as_ref().map(log_id_to),
-            leadership_transfer: rpc.leadership_transfer,
+            leadership_transfer: rpc.leadership_transfer_from.is_some(),
+            transfer_from: rpc.leadership_transfer_from.as_ref().map(vote_to),
         };
         let mut client = self.client.clone();
         let call = async move { if pre { client.pre_vote(request).await } else { client.vote(request).await } };
@@ -275,24 +298,37 @@ impl Peer {
 
 const fn kind_name(kind: RPCTypes) -> &'static str {
     match kind {
-        RPCTypes::Vote => "vote",
+        RPCTypes::Vote | RPCTypes::PreVote => "vote",
         RPCTypes::AppendEntries => "append",
         RPCTypes::InstallSnapshot => "snapshot",
         RPCTypes::TransferLeader => "transfer",
+        _ => "other",
     }
 }
 
 impl Network {
-    async fn beat(
+    /// Sends a heartbeat and records its acknowledgement.
+    async fn send_heartbeat(
         &mut self,
         request: AppendEntriesRequest<TypeConfig>,
-    ) -> Result<StreamAppendResult<TypeConfig>, RpcError> {
+    ) -> Result<AppendResult<TypeConfig>, RpcError> {
         let peer = &self.peer;
         peer.gate.check_target(peer.target).map_err(|status| peer.failed(RPCTypes::AppendEntries, &status))?;
-        let (leader, request) = (request.vote.leader_id, heartbeat::request_to(&request));
-        let answer = self.beats.send(|line| peer.clone().beat(line, leader, request)).await?;
-        peer.reach.told(peer.target, peer.env.boot(), answer.unreached);
-        heartbeat::result_from(answer).map_err(|error| network(&error))
+        let sent = peer.acks.register(request.vote.leader_id);
+        let response = tokio::select! {
+            biased;
+            exchanged = peer.exchange_heartbeat(self.heartbeats.take(), heartbeat::request_to(&request)) => {
+                let (response, stream) = exchanged?;
+                self.heartbeats = Some(stream);
+                response
+            }
+            () = peer.mutant_append_ack() => heartbeat::response_to(&Ok(None)),
+        };
+        if heartbeat::accepts_leader(&response) {
+            peer.acks.acknowledge(peer.target, sent);
+        }
+        peer.reach.told(peer.target, peer.env.boot(), response.unreached);
+        heartbeat::result_from(response).map_err(|error| network(&error))
     }
 }
 
@@ -303,25 +339,16 @@ impl RaftNetworkV2<TypeConfig> for Network {
         &mut self,
         rpc: AppendEntriesRequest<TypeConfig>,
         option: RPCOption,
-    ) -> Result<AppendEntriesResponse<TypeConfig>, RpcError> {
-        let expected = rpc.entries.last().map(|entry| entry.log_id).or(rpc.prev_log_id);
+    ) -> Result<AppendResult<TypeConfig>, RpcError> {
         let mut stream = self.stream_append(futures::stream::iter([rpc]), option).await?;
-        match stream.next().await {
-            Some(result) => Ok(match result? {
-                Ok(matched) if matched == expected => AppendEntriesResponse::Success,
-                Ok(matched) => AppendEntriesResponse::PartialSuccess(matched),
-                Err(StreamAppendError::Conflict(_)) => AppendEntriesResponse::Conflict,
-                Err(StreamAppendError::HigherVote(vote)) => AppendEntriesResponse::HigherVote(vote),
-            }),
-            None => Err(network(&malformed("append stream: no answer"))),
-        }
+        stream.next().await.ok_or_else(|| network(&malformed("append stream: no answer")))?
     }
 
     fn stream_append<S>(
         &mut self,
         input: S,
         _: RPCOption,
-    ) -> BoxFuture<'_, Result<BoxStream<'_, Result<StreamAppendResult<TypeConfig>, RpcError>>, RpcError>>
+    ) -> BoxFuture<'_, Result<BoxStream<'_, Result<AppendResult<TypeConfig>, RpcError>>, RpcError>>
     where
         S: Stream<Item = AppendEntriesRequest<TypeConfig>> + openraft::OptionalSend + Unpin + 'static,
     {
@@ -329,10 +356,9 @@ impl RaftNetworkV2<TypeConfig> for Network {
             if self.purpose == Purpose::Heartbeat {
                 let mut input = input;
                 let Some(request) = input.next().await else { return Ok(futures::stream::empty().boxed()) };
-                return Ok(futures::stream::once(async move { self.beat(request).await }).boxed());
+                return Ok(futures::stream::once(async move { self.send_heartbeat(request).await }).boxed());
             }
-            let (peer, log) = (&self.peer, self.log.clone());
-            let (input, mut gap) = end_at_gap(input, move || log.floor());
+            let peer = &self.peer;
             let requests = overtaken(input, peer.target).map(|request| append_to(&request));
             let mut client = peer.client.clone();
             let answers = peer.open(async move { client.append(keep_alive::request(requests)).await }).await?;
@@ -340,8 +366,7 @@ impl RaftNetworkV2<TypeConfig> for Network {
                 Ok(answer) => append_result(answer).map_err(|error| network(&error)),
                 Err(status) => Err(peer.failed(RPCTypes::AppendEntries, &status)),
             });
-            let gap = futures::stream::once(async move { gap.try_recv().ok().flatten() }).filter_map(ready);
-            Ok(results.chain(gap.map(|error| Err(network(&error)))).boxed())
+            Ok(results.boxed())
         })
     }
 
@@ -368,39 +393,27 @@ impl RaftNetworkV2<TypeConfig> for Network {
         cancel: impl Future<Output = ReplicationClosed> + openraft::OptionalSend + 'static,
         _: RPCOption,
     ) -> Result<SnapshotResponse<TypeConfig>, StreamingError<TypeConfig>> {
-        if let Err(status) = self.peer.gate.check_target(self.peer.target) {
-            return Err(self.peer.failed(RPCTypes::InstallSnapshot, &status).into());
-        }
-        let (index, since) = (snapshot.meta.last_log_id.map_or(0, |last| last.index), self.peer.env.boot());
-        tracing::info!(node = self.peer.target, index, "a snapshot is being sent");
-        self.peer.catching_up.sending(self.peer.target, index);
-        let sent = snapshots::send(
-            self.peer.client.clone(),
-            vote,
-            snapshot,
-            self.peer.cluster_id.clone(),
-            self.peer.env.clone(),
-            Arc::clone(&self.peer.faults),
-        );
-        let taken = tokio::select! {
-            closed = cancel => Err(StreamingError::Closed(closed)),
-            sent = sent => match sent {
-                Ok(vote) => {
-                    let took = self.peer.env.boot().saturating_sub(since).as_millis();
-                    tracing::info!(node = self.peer.target, index, took_ms = took, "a snapshot was installed");
-                    Ok(SnapshotResponse::new(vote))
-                }
-                Err(status) => {
-                    tracing::warn!(node = self.peer.target, code = ?status.code(), error = status.message(),
-                        "a snapshot was not taken");
-                    Err(self.peer.failed(RPCTypes::InstallSnapshot, &status).into())
-                }
-            },
+        let peer = &self.peer;
+        let failed = |status: tonic::Status| peer.failed(RPCTypes::InstallSnapshot, &status);
+        let running = self.snapshot.take().filter(|transfer| transfer.last == snapshot.meta.last_log_id);
+        peer.gate.check_target(peer.target).map_err(failed)?;
+        let transfer = self.snapshot.insert(running.unwrap_or_else(|| peer.start_snapshot(vote, snapshot)));
+        let joined = tokio::select! {
+            biased;
+            closed = cancel => return Err(StreamingError::Closed(closed)),
+            joined = &mut transfer.task => joined,
         };
-        if taken.is_err() {
-            self.peer.catching_up.failed(self.peer.target);
+        let finished = self.snapshot.take();
+        let vote = joined.unwrap_or_else(|error| Err(tonic::Status::internal(error.to_string()))).map_err(failed)?;
+        if let Some(transfer) = finished {
+            transfer.retention.complete();
         }
-        taken
+        Ok(SnapshotResponse::new(vote))
+    }
+
+    /// Only snapshots are retried with openraft's growing delays: a follower that is back may be needed for the next commit.
+    fn backoff(&self) -> Option<Backoff> {
+        (self.purpose != Purpose::Snapshot).then(|| Backoff::new(std::iter::repeat(REFUSED_PAUSE)))
     }
 
     async fn transfer_leader(

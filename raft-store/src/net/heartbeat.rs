@@ -1,14 +1,11 @@
 //! Heartbeats: whether a peer still knows this leader and no later one. Every `ReadIndex` waits for a quorum of them.
 //!
-//! openraft answers one when everything that it accepted before is flushed, as it does an append, so that each linearizable
-//! read would wait for the flush of writes that it has nothing to do with: on a disk without write cache, for milliseconds.
-//! Here it is answered once Raft has taken it in. Nothing depends on the flush: the answer acknowledges no entry, and it vouches
-//! for no vote, only that this node had granted no later one when it answered; a later one is durable before it is granted.
+//! A response acknowledges no entry, so it does not wait for the flush of recent appends (docs/adr/0029).
 
 use std::io;
 
 use openraft::errors::RaftError;
-use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, StreamAppendError, StreamAppendResult};
+use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult};
 use raft_store_core::Mutant;
 
 use crate::convert::{log_id_from, log_id_to, malformed, optional_log_id_from, vote_from, vote_to};
@@ -35,11 +32,11 @@ pub(crate) fn request_from(request: proto::HeartbeatRequest) -> io::Result<Appen
 }
 
 /// The answer as openraft wants it. That it was heard says nothing of any entry.
-pub(super) fn result_from(response: proto::HeartbeatResponse) -> io::Result<StreamAppendResult<TypeConfig>> {
+pub(super) fn result_from(response: proto::HeartbeatResponse) -> io::Result<AppendResult<TypeConfig>> {
     Ok(match response.result.ok_or_else(|| malformed("heartbeat response"))? {
         Answer::Heard(_) => Ok(None),
-        Answer::Conflict(log_id) => Err(StreamAppendError::Conflict(log_id_from(log_id)?)),
-        Answer::Higher(vote) => Err(StreamAppendError::HigherVote(vote_from(Some(vote))?)),
+        Answer::Conflict(log_id) => Err(AppendError::Conflict { log_id: log_id_from(log_id)?, hint: None }),
+        Answer::Higher(vote) => Err(AppendError::HigherVote(vote_from(Some(vote))?)),
     })
 }
 
@@ -48,41 +45,24 @@ pub(super) const fn accepts_leader(response: &proto::HeartbeatResponse) -> bool 
     matches!(response.result, Some(Answer::Heard(_) | Answer::Conflict(_)))
 }
 
-/// Takes a heartbeat in. While a flush is under way (`flushing`) its answer does not wait for that.
-pub(super) async fn hear(
+pub(super) fn response_to(result: &AppendResult<TypeConfig>) -> proto::HeartbeatResponse {
+    let result = match result {
+        Ok(_) => Answer::Heard(proto::Blank {}),
+        Err(AppendError::Conflict { log_id, hint: _ }) => Answer::Conflict(log_id_to(log_id)),
+        Err(AppendError::HigherVote(vote)) => Answer::Higher(vote_to(vote)),
+    };
+    proto::HeartbeatResponse { result: Some(result), unreached: false }
+}
+
+/// Passes a leader's heartbeat to Raft.
+pub(super) async fn receive(
     raft: &Raft,
     rpc: AppendEntriesRequest<TypeConfig>,
-    flushing: bool,
 ) -> Result<proto::HeartbeatResponse, RaftError<TypeConfig>> {
     if Mutant::HeartbeatUnasked.lives() {
         let raft = raft.clone();
         tokio::spawn(async move { drop(raft.append_entries(rpc).await) });
-        return Ok(proto::HeartbeatResponse { result: Some(Answer::Heard(proto::Blank {})), unreached: false });
+        return Ok(response_to(&Ok(None)));
     }
-    let (vote, previous) = (rpc.vote, rpc.prev_log_id);
-    let answer = raft.append_entries(rpc);
-    let answer = if flushing {
-        tokio::pin!(answer);
-        // Asked behind the heartbeat. Of a log that is shorter than the leader knows it, openraft's own answer tells.
-        let heard = raft.with_raft_state(move |state| {
-            let last = state.log_ids.last().or(state.log_ids.purged());
-            *state.vote_ref() == vote && last >= previous.as_ref()
-        });
-        tokio::select! {
-            biased;
-            answer = &mut answer => answer?,
-            heard = heard => if heard.is_ok_and(|heard| heard) { AppendEntriesResponse::Success } else { answer.await? },
-        }
-    } else {
-        answer.await?
-    };
-    let result = match answer {
-        AppendEntriesResponse::Success | AppendEntriesResponse::PartialSuccess(_) => Answer::Heard(proto::Blank {}),
-        AppendEntriesResponse::Conflict => match previous {
-            Some(previous) => Answer::Conflict(log_id_to(&previous)),
-            None => Answer::Heard(proto::Blank {}),
-        },
-        AppendEntriesResponse::HigherVote(vote) => Answer::Higher(vote_to(&vote)),
-    };
-    Ok(proto::HeartbeatResponse { result: Some(result), unreached: false })
+    Ok(response_to(&raft.append_entries(rpc).await?))
 }

@@ -2,7 +2,6 @@
 
 mod accept;
 mod announce;
-mod beats;
 mod channels;
 mod client;
 mod commits;

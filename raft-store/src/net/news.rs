@@ -5,11 +5,11 @@
 
 use futures::stream::{Stream, StreamExt, unfold};
 use openraft::errors::Fatal;
-use openraft::raft::StreamAppendResult;
+use openraft::raft::AppendResult;
 
 use crate::types::TypeConfig;
 
-type Answer = Result<StreamAppendResult<TypeConfig>, Fatal<TypeConfig>>;
+type Answer = Result<AppendResult<TypeConfig>, Fatal<TypeConfig>>;
 
 /// The answers without those that repeat the one before. If the last of all is such a one, it is given: a request without an answer
 /// would count as lost.
@@ -31,7 +31,7 @@ pub(super) fn news<S: Stream<Item = Answer> + Send + 'static>(answers: S) -> imp
 #[cfg(test)]
 mod tests {
     use futures::stream::iter;
-    use openraft::raft::StreamAppendError;
+    use openraft::raft::AppendError;
     use openraft::vote::RaftLeaderId;
 
     use super::*;
@@ -40,14 +40,14 @@ mod tests {
     #[tokio::test]
     async fn what_the_leader_has_heard_is_not_said_again_but_at_the_end() {
         let id = |index| LogId::new(LeaderId::new(1, 1), index);
-        let said = async |answers: Vec<StreamAppendResult<TypeConfig>>| {
+        let said = async |answers: Vec<AppendResult<TypeConfig>>| {
             news(iter(answers.into_iter().map(Ok))).map(Result::unwrap).collect::<Vec<_>>().await
         };
         let ok = |index| Ok(Some(id(index)));
         assert_eq!(said(vec![ok(4), ok(4), ok(5), ok(5), ok(6)]).await, [ok(4), ok(5), ok(6)]);
         assert_eq!(said(vec![Ok(None)]).await, [Ok(None)]);
         assert_eq!(said(vec![ok(4), ok(4), ok(4)]).await, [ok(4), ok(4)]);
-        let conflict = || Err(StreamAppendError::Conflict(id(4)));
+        let conflict = || Err(AppendError::Conflict { log_id: id(4), hint: None });
         assert_eq!(said(vec![ok(4), ok(4), conflict()]).await, [ok(4), conflict()]);
     }
 }

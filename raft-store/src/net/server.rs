@@ -6,9 +6,7 @@ use std::sync::Arc;
 
 use futures::future::ready;
 use futures::stream::{Stream, StreamExt};
-use openraft::raft::{
-    AppendEntriesRequest, StreamAppendError, TransferLeaderError, TransferLeaderRequest, VoteRequest,
-};
+use openraft::raft::{AppendEntriesRequest, AppendError, TransferLeaderError, TransferLeaderRequest, VoteRequest};
 use prost::Message;
 use raft_store_core::wire;
 use tokio::sync::mpsc;
@@ -72,15 +70,17 @@ impl PeerService {
         }
     }
 
-    fn vote_request(request: proto::VoteRequest) -> Result<VoteRequest<TypeConfig>, Status> {
-        let parse = || -> std::io::Result<VoteRequest<TypeConfig>> {
-            Ok(VoteRequest {
-                vote: vote_from(request.vote)?,
-                last_log_id: optional_log_id_from(request.last)?,
-                leadership_transfer: request.leadership_transfer,
-            })
+    fn vote_request(&self, request: proto::VoteRequest) -> std::io::Result<VoteRequest<TypeConfig>> {
+        let leadership_transfer_from = match request.transfer_from {
+            Some(from) => Some(vote_from(Some(from))?),
+            // Release 0.3 does not name the leader. Without one, its election would wait for the end of this node's lease.
+            None => request.leadership_transfer.then(|| self.raft.metrics().borrow_watched().vote),
         };
-        parse().map_err(|error| malformed(&error))
+        Ok(VoteRequest {
+            vote: vote_from(request.vote)?,
+            last_log_id: optional_log_id_from(request.last)?,
+            leadership_transfer_from,
+        })
     }
 
     /// What this member has. To be read before the first request of a stream is taken, so that it includes whatever was
@@ -98,7 +98,7 @@ impl PeerService {
         pre: bool,
     ) -> Result<Response<proto::VoteResponse>, Status> {
         let node = self.member(&request)?;
-        let rpc = Self::vote_request(request.into_inner())?;
+        let rpc = self.vote_request(request.into_inner()).map_err(|error| malformed(&error))?;
         Self::speaks_for_itself(node, &rpc.vote)?;
         let answer = if pre { self.raft.pre_vote(rpc).await } else { self.raft.vote(rpc).await };
         let answer = answer.map_err(|error| stopped(&error))?;
@@ -124,7 +124,6 @@ fn append_from(request: proto::AppendRequest) -> std::io::Result<AppendEntriesRe
         entries: request.entries.into_iter().map(record_from).collect::<std::io::Result<_>>()?,
         leader_commit: optional_log_id_from(request.committed)?,
     };
-    // A leader of release 0.3 does not check this.
     check_contiguous(&append)?;
     Ok(append)
 }
@@ -162,8 +161,8 @@ impl proto::peer_server::Peer for PeerService {
             use append_response::Result as Answer;
             let result = match answer.map_err(|error| stopped(&error))? {
                 Ok(matched) => Answer::Matched(proto::Matched { log_id: matched.as_ref().map(log_id_to) }),
-                Err(StreamAppendError::Conflict(log_id)) => Answer::Conflict(log_id_to(&log_id)),
-                Err(StreamAppendError::HigherVote(vote)) => Answer::Higher(vote_to(&vote)),
+                Err(AppendError::Conflict { log_id, hint: _ }) => Answer::Conflict(log_id_to(&log_id)),
+                Err(AppendError::HigherVote(vote)) => Answer::Higher(vote_to(&vote)),
             };
             Ok(proto::AppendResponse { result: Some(result) })
         });
@@ -189,8 +188,7 @@ impl proto::peer_server::Peer for PeerService {
                 let rpc = heartbeat::request_from(beat?).map_err(|error| malformed(&error))?;
                 this.gate.check(node)?;
                 Self::speaks_for_itself(node, &rpc.vote)?;
-                let flushing = this.cluster.sync.is_flushing();
-                let heard = heartbeat::hear(&this.raft, rpc, flushing).await.map_err(|error| stopped(&error))?;
+                let heard = heartbeat::receive(&this.raft, rpc).await.map_err(|error| stopped(&error))?;
                 Ok(proto::HeartbeatResponse { unreached: this.cluster.reach.misses(node), ..heard })
             }
         }));

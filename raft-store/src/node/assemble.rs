@@ -33,8 +33,8 @@ use crate::trust::keyring::DataKey;
 use crate::trust::{ClusterId, ClusterKey, KeyringSealer, NodeIdentity, PeerTls};
 use crate::types::Raft;
 
-/// Milliseconds between two heartbeats, which is also the time limit for each answer. It must be more than a round trip
-/// between distant sites, or an idle leader loses its lease. Reads send additional heartbeats.
+/// Milliseconds between two heartbeats; reads send additional ones. It is more than a round trip between distant sites, because
+/// openraft logs a heartbeat without a response in this time as failed.
 const HEARTBEAT_MS: u64 = 250;
 /// Shortest and longest election time-out, in milliseconds.
 const ELECTION_MS: (u64, u64) = (400, 800);
@@ -151,13 +151,14 @@ pub(crate) enum Entering {
     Again,
 }
 
-fn raft_config(cluster: &str) -> Result<Arc<Config>, StartError> {
+fn raft_config(cluster: &str, quarantine: &Quarantine) -> Result<Arc<Config>, StartError> {
     let config = Config {
         cluster_name: cluster.to_owned(),
         heartbeat_interval: HEARTBEAT_MS,
         election_timeout_min: ELECTION_MS.0,
         election_timeout_max: ELECTION_MS.1,
         quorum_loss_probe_interval: Some(2 * ELECTION_MS.1),
+        enable_elect: !quarantine.has_left(),
         enable_pre_vote: Some(true),
         enable_leader_restore: Some(false),
         allow_log_reversion: Some(false),
@@ -324,10 +325,10 @@ impl Opening {
             reach: Arc::clone(&reach),
             catching_up: Arc::clone(&catching_up),
             faults: Arc::clone(&database.faults),
-            log: log.clone(),
         };
-        machine.rebuild_outdated_snapshot(&log).await.map_err(|error| why_not(&database, &error))?;
-        let raft: Raft = openraft::Raft::new(self.node, raft_config(&id_text)?, network, log.clone(), machine)
+        let quarantine = Quarantine::open(&database)?;
+        let config = raft_config(&id_text, &quarantine)?;
+        let raft: Raft = openraft::Raft::new(self.node, config, network, log.clone(), machine)
             .await
             .map_err(|error| why_not(&database, &error))?;
         replicated.follow(&raft);
@@ -359,7 +360,6 @@ impl Opening {
             leader_reads.clone(),
             Arc::clone(&metrics),
         );
-        let quarantine = Quarantine::open(&database)?;
         let origin = Arc::new(Origin::new(
             raft.clone(),
             forwarder,

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use openraft::LinearizerOption;
 use openraft::async_runtime::WatchReceiver;
-use raft_store_core::{Mutant, Timestamp};
+use raft_store_core::Timestamp;
 use tokio::time::{Instant, timeout_at};
 
 use super::leader_time::LeaderTime;
@@ -42,8 +42,8 @@ impl LeaderReads {
     /// entry now. Returns once a quorum has acknowledged heartbeats that were sent after this call began.
     pub(crate) async fn read_index(&self) -> Result<(u64, Timestamp), LeaderReadError> {
         let (first_heartbeat, deadline) = (self.acks.next_number(), Instant::now() + QUORUM_WAIT);
-        // openraft chooses the index and sends the heartbeats. Its own confirmation is not enough: it also counts late
-        // responses to appends, as if they belonged to newer requests (docs/adr/0056).
+        // openraft chooses the index and sends the heartbeats. Its own confirmation also counts responses to appends, and
+        // reads do not depend on how it pairs those with their requests (docs/adr/0056).
         let option = LinearizerOption::new(Some(Duration::ZERO), true).with_wait_timeout(QUORUM_WAIT);
         let linearizer = self.raft.get_read_linearizer(option).await;
         let linearizer = linearizer.map_err(|error| LeaderReadError::Raft(error.to_string()))?;
@@ -53,14 +53,12 @@ impl LeaderReads {
             let metrics = metrics.borrow_watched();
             (metrics.vote, Arc::clone(&metrics.membership_config))
         };
-        if !Mutant::ConfirmedByAppends.lives() {
-            // The membership must be this leader's, not one that a successor has sent meanwhile.
-            if vote.leader_id != leader {
-                return Err(LeaderReadError::LeaderChanged);
-            }
-            let quorum = self.acks.wait_for_quorum(leader, first_heartbeat, membership.membership().get_joint_config());
-            timeout_at(deadline, quorum).await.map_err(|_| LeaderReadError::NoQuorum)?;
+        // The membership must be this leader's, not one that a successor has sent meanwhile.
+        if vote.leader_id != leader {
+            return Err(LeaderReadError::LeaderChanged);
         }
+        let quorum = self.acks.wait_for_quorum(leader, first_heartbeat, membership.membership().get_joint_config());
+        timeout_at(deadline, quorum).await.map_err(|_| LeaderReadError::NoQuorum)?;
         let voters: Vec<u64> = membership.voter_ids().collect();
         let time = self.time.tell(&voters).ok_or(LeaderReadError::ClocksUnknown)?;
         Ok((linearizer.read_log_id().index(), time))

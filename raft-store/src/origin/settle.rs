@@ -15,7 +15,7 @@ use super::forward::{Attempt, Forwarder, Refusal, Sends};
 use super::proposer::ProposalRefused;
 use crate::machine::Shared;
 use crate::proto::RefusalKind;
-use crate::types::Raft;
+use crate::types::{Raft, Vote};
 
 /// An attempt without outcome is sent again after this long: a stream may have broken unnoticed.
 const RESEND: Duration = Duration::from_secs(1);
@@ -134,20 +134,25 @@ impl<S: Sends> Settler<S> {
         }
     }
 
-    async fn answer(&self, refusal: Refusal, leader: u64) -> Answer {
-        let mut metrics = self.raft.server_metrics();
-        let changed = async {
-            while metrics.changed().await.is_ok() {
-                if metrics.borrow_and_update().current_leader.is_some_and(|now| now != leader) {
-                    return;
-                }
-            }
+    /// Completes when another node leads. It watches the vote, because a follower's metrics change with every append and heartbeat.
+    async fn replacement_of(&self, leader: u64) {
+        let mut votes = self.raft.watch_vote_progress();
+        // Until the vote for `leader` is flushed, this is still that of its predecessor.
+        let flushed = votes.get();
+        if self.raft.server_metrics().borrow_watched().current_leader.is_some_and(|now| now != leader) {
+            return;
+        }
+        let is_successor = |vote: Vote| Some(vote) != flushed && vote.committed && vote.leader_id.node_id != leader;
+        if votes.wait_until(|vote| vote.is_some_and(is_successor)).await.is_err() {
             std::future::pending::<()>().await;
-        };
+        }
+    }
+
+    async fn answer(&self, refusal: Refusal, leader: u64) -> Answer {
         tokio::select! {
             biased;
             refused = refusal => refused.map_or(Answer::Lost, Answer::Refused),
-            () = changed => Answer::LeaderChanged,
+            () = self.replacement_of(leader) => Answer::LeaderChanged,
             () = tokio::time::sleep(RESEND) => Answer::Silent,
         }
     }

@@ -10,6 +10,7 @@ use raft_store_core::{Keyspace, ReadKv};
 
 use crate::convert::record_to;
 use crate::node::Node;
+use crate::types::members_until_removal;
 
 /// A log id: index, term and the node that led in it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -43,8 +44,8 @@ pub struct Look {
     pub purged: Option<Position>,
     /// The voters, as it knows them.
     pub voters: Vec<u64>,
-    /// Whether a change of membership is under way, in which two sets of voters decide together.
-    pub joint: bool,
+    /// Whether a change of membership is not committed yet.
+    pub is_changing: bool,
     /// All members, as it knows them.
     pub members: Vec<u64>,
     /// Whether it runs.
@@ -78,8 +79,8 @@ impl Node {
             snapshot: self.cluster.shared.snapshots.index(),
             purged: purged.map(position),
             voters: metrics.membership_config.membership().voter_ids().collect(),
-            joint: metrics.membership_config.membership().get_joint_config().len() > 1,
-            members: metrics.membership_config.nodes().map(|(id, _)| *id).collect(),
+            is_changing: metrics.membership_config.log_id() != metrics.committed_membership_config.log_id(),
+            members: members_until_removal(&metrics).into_keys().collect(),
             running: metrics.running_state.is_ok(),
             snapshots: (stats.snapshots_built.get(), stats.snapshots_installed.get()),
             entries: (stats.entries.get(), stats.conflicts.get(), stats.duplicates.get()),

@@ -8,6 +8,7 @@ use raft_store_core::health::Condition;
 use raft_store_core::{Freshness, Request, TxDecision};
 
 use crate::relay::{Relay, three_relayed};
+use crate::snapshots::write_until_purged;
 use crate::world::{Member, Thing, Things, another, first, get, insert, leader_of, thing, three, until};
 
 /// Of a byte from one site to the other.
@@ -56,15 +57,14 @@ async fn an_idle_cluster_of_distant_sites_keeps_its_leader_and_is_read() {
 /// Bytes a second on the way to a member that joins.
 const NARROW: u32 = 1024 * 1024;
 
-/// By the time it has the snapshot, the others have built the next one.
-#[tokio::test(flavor = "multi_thread")]
-async fn a_member_whose_snapshot_takes_longer_than_the_log_is_kept_catches_up() {
-    let short = |options: &mut Options| {
-        options.compaction.snapshot_bytes = 32 * 1024;
-        options.compaction.keep_bytes = 8 * 1024;
-    };
-    let mut one = first(short).await;
-    let (store, request) = (one.store(), Request::new("test"));
+fn keep_short_log(options: &mut Options) {
+    options.compaction.snapshot_bytes = 32 * 1024;
+    options.compaction.keep_bytes = 8 * 1024;
+}
+
+/// Writes about 3 MB.
+async fn write_large_state(member: &Member) {
+    let (store, request) = (member.store(), Request::new("test"));
     for id in 0..30 {
         let filled = store.transact(&request, |tx| {
             for id in id * 100..id * 100 + 100 {
@@ -75,6 +75,42 @@ async fn a_member_whose_snapshot_takes_longer_than_the_log_is_kept_catches_up() 
         });
         filled.await.unwrap();
     }
+}
+
+async fn join_over_narrow_link(leader: &Member, rate: u32) -> (Member, Relay) {
+    let relay = Mutex::new(None);
+    let member = another(leader, |options| {
+        keep_short_log(options);
+        let link = Relay::before(options);
+        link.narrow(rate);
+        *relay.lock().unwrap() = Some(link);
+    })
+    .await;
+    (member, relay.into_inner().unwrap().unwrap())
+}
+
+/// Without a quorum, openraft interrupts a transfer after 1.6 s.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_slow_snapshot_arrives_while_the_leader_has_no_quorum() {
+    let mut members = three(keep_short_log).await;
+    write_large_state(&members[0]).await;
+    let mut leader = members.swap_remove(leader_of(&members).await);
+    let status = || leader.node().control().status();
+    write_until_purged(&leader, &mut 10_000).await;
+    let (mut learner, _relay) = join_over_narrow_link(&leader, NARROW / 2).await;
+    until("it is a member", || status().members.len() == 4).await;
+    stop(members).await;
+    until("it has acknowledged the snapshot", || status().members[3].matched > Some(30)).await;
+    learner.stop().await;
+    leader.stop().await;
+}
+
+/// By the time it has the snapshot, the others have built the next one.
+#[tokio::test(flavor = "multi_thread")]
+async fn a_member_whose_snapshot_takes_longer_than_the_log_is_kept_catches_up() {
+    let mut one = first(keep_short_log).await;
+    write_large_state(&one).await;
+    let store = one.store();
     let writes = tokio::spawn(async move {
         for id in 10_000.. {
             drop(insert(&store, id, thing(id)).await);
@@ -82,14 +118,7 @@ async fn a_member_whose_snapshot_takes_longer_than_the_log_is_kept_catches_up() 
         }
     });
     until("the log is purged", || one.node().control().status().purged > 30).await;
-    let relay = Mutex::new(None);
-    let mut two = another(&one, |options| {
-        short(options);
-        let way = Relay::before(options);
-        way.narrow(NARROW);
-        *relay.lock().unwrap() = Some(way);
-    })
-    .await;
+    let (mut two, _relay) = join_over_narrow_link(&one, NARROW).await;
     until("it votes", || one.node().control().status().members.iter().filter(|member| member.voter).count() == 2).await;
     writes.abort();
     two.stop().await;

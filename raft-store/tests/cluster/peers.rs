@@ -1,6 +1,6 @@
 //! The peer service as a member with a valid certificate, or a stranger, may misuse it.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use hyper_util::rt::TokioIo;
 use prost::Message;
@@ -119,13 +119,63 @@ async fn propose_invalid(client: &mut PeerClient<Channel>, proposal: Proposal) -
     refusals(client, vec![proposal], Duration::from_secs(30)).await
 }
 
+/// How long a follower refuses votes after it has heard from its leader.
+const LEASE: Duration = Duration::from_millis(800);
+
+/// Whether a follower with a valid lease votes for the other follower, which claims a leadership transfer. `transfer_from` is given
+/// the leader's vote.
+async fn grants_transfer(transfer_from: impl Fn(Vote) -> Option<Vote>) -> bool {
+    for _ in 0..5 {
+        if let Some(granted) = request_transfer_vote(&transfer_from).await {
+            return granted;
+        }
+    }
+    panic!("no vote was answered within the lease");
+}
+
+/// `None`: the lease may have ended or the leader has changed, so the response proves nothing.
+async fn request_transfer_vote(transfer_from: impl Fn(Vote) -> Option<Vote>) -> Option<bool> {
+    let mut members = three(|_| {}).await;
+    all_well(&members, 1).await;
+    let leader = leader_of(&members).await;
+    let (candidate, voter) = (&members[(leader + 1) % 3], &members[(leader + 2) % 3]);
+    let mut client = speak(candidate, voter).await;
+    let vote = vote_of(number(candidate));
+    let last = Some(LogId { leader: Some(LeaderId { term: 999, node: 1 }), index: 1_000_000 });
+    let election = VoteRequest { vote: Some(vote), last, ..VoteRequest::default() };
+    // A write renews the voter's lease.
+    let renewed = Instant::now();
+    assert!(insert(&voter.store(), 10, thing(10)).await.unwrap());
+    let leader_vote = client.pre_vote(election).await.unwrap().into_inner().vote.unwrap();
+    let transfer = VoteRequest { leadership_transfer: true, transfer_from: transfer_from(leader_vote), ..election };
+    let granted = client.vote(transfer).await.unwrap().into_inner().granted;
+    let has_same_leader = leader_vote.committed && leader_vote.leader.unwrap().node == number(&members[leader]);
+    let is_conclusive = has_same_leader && renewed.elapsed() < LEASE;
+    for member in &mut members {
+        member.stop().await;
+    }
+    is_conclusive.then_some(granted)
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn only_a_transfer_from_the_current_leader_overrides_its_lease() {
+    assert!(grants_transfer(Some).await);
+    let former_leader = Some(LeaderId { term: 0, node: 1 });
+    assert!(!grants_transfer(|vote| Some(Vote { leader: former_leader, ..vote })).await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_transfer_to_a_node_of_release_0_3_overrides_the_lease() {
+    assert!(grants_transfer(|_| None).await);
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn a_member_speaks_for_itself_alone() {
     let mut members = three(|_| {}).await;
     let mut client = speak(&members[1], &members[0]).await;
     let (own, other) = (number(&members[1]), number(&members[2]));
 
-    let request = VoteRequest { vote: Some(vote_of(other)), last: None, leadership_transfer: true };
+    let request = VoteRequest { vote: Some(vote_of(other)), leadership_transfer: true, ..VoteRequest::default() };
     assert_eq!(code(client.vote(request).await), Code::PermissionDenied);
     assert_eq!(code(client.pre_vote(request).await), Code::PermissionDenied);
     let transfer = TransferRequest { from: Some(vote_of(other)), to: own, last: None };
@@ -308,7 +358,7 @@ async fn a_removed_member_s_certificate_opens_nothing() {
 
     for to in [leader, other] {
         let mut client = speak(&members[gone], &members[to]).await;
-        let request = VoteRequest { vote: Some(vote_of(id)), last: None, leadership_transfer: true };
+        let request = VoteRequest { vote: Some(vote_of(id)), leadership_transfer: true, ..VoteRequest::default() };
         assert_eq!(code(client.vote(request).await), Code::PermissionDenied);
         assert_eq!(code(client.propose(tokio_stream::pending()).await), Code::PermissionDenied);
         assert_eq!(code(client.read_index(tokio_stream::pending()).await), Code::PermissionDenied);

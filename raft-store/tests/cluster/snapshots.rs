@@ -11,7 +11,7 @@ use tokio::time::Instant;
 use crate::world::{Member, another, first, get, insert, thing, until};
 
 /// Writes until the log is purged beyond everything that it held before.
-async fn write_until_purged(member: &Member, next_id: &mut u64) {
+pub(crate) async fn write_until_purged(member: &Member, next_id: &mut u64) {
     let purged = || member.node().control().status().purged;
     let last = member.node().control().status().applied;
     let deadline = Instant::now() + Duration::from_secs(60);

@@ -34,7 +34,8 @@ fn seeds() -> Vec<Vec<u8>> {
     let refusal = proto::Refusal { attempt: vec![1; 16], kind: 3, stamp_ms: 5 };
     let messages: [Vec<u8>; PEER_MESSAGES as usize] = [
         append.encode_to_vec(),
-        proto::VoteRequest { vote, last: Some(log_id(9)), leadership_transfer: true }.encode_to_vec(),
+        proto::VoteRequest { vote, last: Some(log_id(9)), leadership_transfer: true, transfer_from: vote }
+            .encode_to_vec(),
         proto::VoteResponse { vote, granted: true, last: None }.encode_to_vec(),
         proto::TransferRequest { from: vote, to: 3, last: Some(log_id(9)) }.encode_to_vec(),
         proto::AppendResponse { result: Some(append_response::Result::Conflict(log_id(2))) }.encode_to_vec(),
