@@ -16,6 +16,9 @@ use crate::call::{Call, ClusterCall, bad, not_found};
 use crate::groups::GroupRef;
 use crate::users::UserRef;
 
+const PARENTS_OPEN: &str = "a token for a parent directory still opens the denied path; set block_parents \
+    (woadctl policy update --block-parents true) to deny those scopes too";
+
 /// A policy.
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct PolicyView {
@@ -26,6 +29,9 @@ pub(crate) struct PolicyView {
     modified_ms: u64,
     /// What `If-Match` of a change may name.
     revision: u64,
+    /// Present if the policy denies less than it appears to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    warning: Option<&'static str>,
 }
 
 impl PolicyView {
@@ -38,6 +44,7 @@ impl PolicyView {
         };
         Ok(Self {
             id: stored.key.1.0,
+            warning: fields.leaves_parents_open().then_some(PARENTS_OPEN),
             policy: Policy {
                 description: fields.description,
                 rule: fields.rule.name().to_owned(),
@@ -46,6 +53,7 @@ impl PolicyView {
                 group,
                 attribute: fields.attribute.map(|(name, value)| format!("{name}={value}")),
                 scopes: fields.scopes,
+                block_parents: fields.block_parents,
             },
             created_ms: stored.row.created_ms,
             modified_ms: stored.row.modified_ms,
@@ -79,6 +87,7 @@ pub(crate) fn fields(policy: &Policy, seen: Seen<'_, impl Read>) -> Result<Polic
         selector,
         attribute: policy.attribute.as_deref().map(PolicyFields::condition),
         scopes: policy.scopes.clone(),
+        block_parents: policy.block_parents,
     })
 }
 

@@ -87,6 +87,9 @@ pub(crate) struct CreateArgs {
     /// Only for those whose attribute has this value.
     #[arg(long, value_name = "NAME=VALUE")]
     attribute: Option<String>,
+    /// With --rule deny --matching path: also deny the parent directories, whose scopes would open the denied path.
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
+    block_parents: Option<bool>,
     /// Change nothing: list who would gain or lose which scopes.
     #[arg(long)]
     dry_run: bool,
@@ -125,6 +128,9 @@ pub(crate) struct UpdateArgs {
     /// Only for those whose attribute has this value; an empty text unsets.
     #[arg(long, value_name = "NAME=VALUE")]
     attribute: Option<String>,
+    /// With --rule deny --matching path: also deny the parent directories, whose scopes would open the denied path.
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, default_missing_value = "true")]
+    block_parents: Option<bool>,
     /// Change nothing: list who would gain or lose which scopes.
     #[arg(long)]
     dry_run: bool,
@@ -141,13 +147,14 @@ pub(crate) struct DeleteArgs {
     confirmation: Confirmation,
 }
 
-const FIELDS: [(&str, &str); 7] = [
+const FIELDS: [(&str, &str); 8] = [
     ("id", "id"),
     ("description", "description"),
     ("rule", "rule"),
     ("for", "whom"),
     ("matching", "matching"),
     ("scopes", "scopes"),
+    ("blocks parents", "block_parents"),
     ("created", "created_ms"),
 ];
 
@@ -174,6 +181,9 @@ fn whom(policy: &Value, names: &Names) -> String {
 async fn show(operator: &Operator, realm: &str, call: Call) -> Result<(), Failure> {
     let answer = operator.call(call).await?;
     let names = names(operator, realm, std::slice::from_ref(&answer)).await;
+    if let Some(warning) = answer.get("warning").and_then(Value::as_str).filter(|_| operator.output.is_table()) {
+        crate::output::note(&format!("Warning: {warning}."));
+    }
     operator.output.show(&answer, |policy| {
         let mut shown = policy.clone();
         if let Some(fields) = shown.as_object_mut() {
@@ -225,9 +235,30 @@ async fn try_out(operator: &Operator, realm: &str, without: Option<u64>, with: O
 }
 
 async fn create(operator: &Operator, args: CreateArgs) -> Result<(), Failure> {
-    let CreateArgs { realm, rule, scopes, matching, user, group, description, attribute, dry_run, idempotency } = args;
+    let CreateArgs {
+        realm,
+        rule,
+        scopes,
+        matching,
+        user,
+        group,
+        description,
+        attribute,
+        block_parents,
+        dry_run,
+        idempotency,
+    } = args;
     let scopes = Some(scopes).filter(|scopes| !scopes.is_empty());
-    let policy = Policy { description, rule: upper(&rule), matching: upper(&matching), user, group, attribute, scopes };
+    let policy = Policy {
+        description,
+        rule: upper(&rule),
+        matching: upper(&matching),
+        user,
+        group,
+        attribute,
+        scopes,
+        block_parents: block_parents.unwrap_or_default(),
+    };
     if dry_run {
         return try_out(operator, &realm, None, Some(policy)).await;
     }
@@ -247,8 +278,11 @@ impl UpdateArgs {
     /// Whether no option asks for a change.
     const fn is_idle(&self) -> bool {
         let whom = self.user.is_some() || self.group.is_some() || self.everybody;
-        let what =
-            self.rule.is_some() || self.matching.is_some() || self.description.is_some() || self.attribute.is_some();
+        let what = self.rule.is_some()
+            || self.matching.is_some()
+            || self.description.is_some()
+            || self.attribute.is_some()
+            || self.block_parents.is_some();
         !(whom || what || self.all_scopes || !self.scopes.is_empty())
     }
 
@@ -263,6 +297,7 @@ impl UpdateArgs {
             user,
             group,
             attribute: self.attribute.or(old.attribute).filter(|text| !text.is_empty()),
+            block_parents: self.block_parents.unwrap_or(old.block_parents),
             scopes: match (self.scopes, self.all_scopes) {
                 (_, true) => None,
                 (scopes, _) if scopes.is_empty() => old.scopes,

@@ -29,6 +29,9 @@ pub struct Policy {
     /// The scopes it is about; without any, all.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub scopes: Option<Vec<String>>,
+    /// With `DENY` and `PATH`: also deny the parent directories of these paths, whose scopes would open them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub block_parents: bool,
 }
 
 /// How scopes are compared unless a policy says.

@@ -53,6 +53,7 @@ pub(super) fn as_form(fields: &PolicyFields) -> Vec<(&'static str, String)> {
         (rule_form::ATTRIBUTE, rule_form::condition(fields)),
         (SCOPES, fields.scopes.clone().unwrap_or_default().join("\n")),
         (MATCHING, fields.matching.name().to_owned()),
+        (rule_form::BLOCK_PARENTS, rule_form::block_parents_value(fields)),
         (NOTE, fields.description.clone()),
     ]
 }

@@ -23,6 +23,7 @@ pub(super) const SCOPES: &str = "lines-scopes";
 pub(super) const MATCHING: &str = "matching";
 pub(super) const NOTE: &str = "note";
 pub(super) const ATTRIBUTE: &str = "attribute";
+pub(super) const BLOCK_PARENTS: &str = "block-parents";
 
 /// Why a form is not accepted.
 #[derive(Default)]
@@ -116,7 +117,23 @@ pub(super) fn inputs(
         max: 400,
         ..Input::line(ATTRIBUTE, lang.text("rules-of-access-attribute"), "off")
     };
-    let all = [rule(lang, fields.rule), selected, whom, attribute, scopes, matching, note(lang, &fields.description)];
+    let block_parents = Input {
+        typed: Typed::Tick,
+        value: block_parents_value(fields),
+        hint: lang.text("rules-of-access-block-parents-hint"),
+        required: false,
+        ..Input::line(BLOCK_PARENTS, lang.text("rules-of-access-block-parents"), "off")
+    };
+    let all = [
+        rule(lang, fields.rule),
+        selected,
+        whom,
+        attribute,
+        scopes,
+        matching,
+        block_parents,
+        note(lang, &fields.description),
+    ];
     let all = all.map(|input| input.typed_in(form));
     let offered = |input: Input| {
         let is_name = input.id == WHOM;
@@ -185,7 +202,13 @@ pub(super) async fn read(visitor: &Visitor) -> Result<Result<PolicyFields, Wrong
     let (Some(rule), Some(matching), Some(selector)) = (rule, matching, selector) else { return Ok(Err(wrong)) };
     let description = trimmed(form.get(NOTE).unwrap_or_default()).to_owned();
     let attribute = form.get(ATTRIBUTE).map(trimmed).filter(|text| !text.is_empty()).map(PolicyFields::condition);
-    Ok(Ok(PolicyFields { description, rule, matching, selector, attribute, scopes: typed_scopes(form, matching) }))
+    let (scopes, block_parents) = (typed_scopes(form, matching), form.get(BLOCK_PARENTS) == Some("true"));
+    Ok(Ok(PolicyFields { description, rule, matching, selector, attribute, scopes, block_parents }))
+}
+
+/// The value of the checkbox [`BLOCK_PARENTS`].
+pub(super) fn block_parents_value(fields: &PolicyFields) -> String {
+    if fields.block_parents { "true".to_owned() } else { String::new() }
 }
 
 /// The attribute that a policy asks for, as it is typed.
@@ -216,6 +239,10 @@ pub(super) fn refused(lang: Lang, fields: &PolicyFields, error: &CreatePolicyErr
         }
         CreatePolicyError::Invalid(InvalidPolicy::Attribute) => (ATTRIBUTE, "rules-of-access-attribute-hint"),
         CreatePolicyError::Invalid(InvalidPolicy::AttributeTooEarly) => (ATTRIBUTE, "refused-too-early"),
+        CreatePolicyError::Invalid(InvalidPolicy::BlockParents) => {
+            (BLOCK_PARENTS, "rules-of-access-block-parents-unfit")
+        }
+        CreatePolicyError::Invalid(InvalidPolicy::BlockParentsTooEarly) => (BLOCK_PARENTS, "refused-too-early"),
         CreatePolicyError::Invalid(InvalidPolicy::TooManyScopes) => (SCOPES, "rules-of-access-too-many-scopes"),
         CreatePolicyError::Invalid(InvalidPolicy::Scope { place, fault }) => {
             let scope = fields.scopes.as_ref().and_then(|scopes| scopes.get(*place)).map_or("", String::as_str);

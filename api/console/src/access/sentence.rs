@@ -48,7 +48,10 @@ pub(super) fn about(lang: Lang, name: &str, fields: &PolicyFields) -> String {
     };
     let named = fields.scopes.as_deref().unwrap_or_default().iter();
     let what = scopes(lang, fields.rule, named.map(|scope| (fields.matching, scope.as_str())));
-    let says = fill(lang, key, &[("what", what), ("name", isolated(name))]).0;
+    let mut says = fill(lang, key, &[("what", what), ("name", isolated(name))]).0;
+    if fields.block_parents {
+        says = format!("{says} {}", fill(lang, "rules-of-access-parents-blocked", &[]).0);
+    }
     let Some((attribute, value)) = &fields.attribute else { return says };
     format!(
         "{says} {}",

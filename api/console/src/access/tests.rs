@@ -164,7 +164,7 @@ fn each_kind_of_rule_is_a_sentence() {
     ] {
         let scopes: Vec<String> = scopes.split_whitespace().map(str::to_owned).collect();
         let scopes = (!scopes.is_empty()).then_some(scopes);
-        let fields = PolicyFields { description: String::new(), rule, matching, selector, attribute: None, scopes };
+        let fields = PolicyFields { rule, matching, selector, scopes, ..PolicyFields::permit_all() };
         assert_eq!(plain(&about(Lang::En, name, &fields)), english);
         assert_eq!(plain(&about(Lang::De, name, &fields)), german);
     }

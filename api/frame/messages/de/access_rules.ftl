@@ -194,6 +194,10 @@ rules-of-access-why-unsigned = Zuerst müssen die Nutzungsregeln unterschrieben 
 rules-of-access-why-factor = Die Person muss sich zuerst mit einem zweiten Faktor anmelden.
 rules-of-access-why-profile = Zuerst muss das Profil vervollständigt werden.
 rules-of-access-why-too-large = Das Token wäre zu groß: Bitten Sie um weniger Berechtigungen.
+rules-of-access-block-parents = Auch die Ordner darüber verbieten
+rules-of-access-block-parents-hint = Sonst öffnet storage.read:/ auch ein verbotenes /secret.
+rules-of-access-block-parents-unfit = Das gilt nur für eine Regel, die einen Ordner mit allem darunter verbietet.
+rules-of-access-parents-blocked = Auch die Ordner darüber sind verboten.
 rules-of-access-attribute = Nur mit diesem Attribut
 rules-of-access-attribute-hint = Ein Name und ein Wert, etwa site=cern.
 rules-of-access-only-with = Nur mit dem Attribut { $attribute }.

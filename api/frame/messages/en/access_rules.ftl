@@ -194,6 +194,10 @@ rules-of-access-why-unsigned = The rules of use have to be signed first.
 rules-of-access-why-factor = The person has to sign in with a second factor first.
 rules-of-access-why-profile = The profile has to be completed first.
 rules-of-access-why-too-large = The token would be too large: ask for fewer scopes.
+rules-of-access-block-parents = Also forbid the folders above
+rules-of-access-block-parents-hint = Otherwise storage.read:/ still opens a forbidden /secret.
+rules-of-access-block-parents-unfit = This applies only to a rule that forbids a folder with everything below.
+rules-of-access-parents-blocked = The folders above are forbidden too.
 rules-of-access-attribute = Only with this attribute
 rules-of-access-attribute-hint = A name and a value, as site=cern.
 rules-of-access-only-with = Only with the attribute { $attribute }.

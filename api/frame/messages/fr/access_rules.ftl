@@ -194,6 +194,10 @@ rules-of-access-why-unsigned = Il faut d’abord signer la charte d’utilisatio
 rules-of-access-why-factor = La personne doit d’abord se connecter avec un second facteur.
 rules-of-access-why-profile = Il faut d’abord compléter le profil.
 rules-of-access-why-too-large = Le jeton serait trop grand : demandez moins de scopes.
+rules-of-access-block-parents = Interdire aussi les dossiers parents
+rules-of-access-block-parents-hint = Sinon, storage.read:/ ouvre aussi un dossier /secret interdit.
+rules-of-access-block-parents-unfit = Cela ne vaut que pour une règle qui interdit un dossier avec tout ce qui est en dessous.
+rules-of-access-parents-blocked = Les dossiers parents sont aussi interdits.
 rules-of-access-attribute = Seulement avec cet attribut
 rules-of-access-attribute-hint = Un nom et une valeur, comme site=cern.
 rules-of-access-only-with = Seulement avec l’attribut { $attribute }.

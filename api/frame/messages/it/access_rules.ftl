@@ -194,6 +194,10 @@ rules-of-access-why-unsigned = Prima vanno firmate le regole d’uso.
 rules-of-access-why-factor = La persona deve prima accedere con un secondo fattore.
 rules-of-access-why-profile = Prima va completato il profilo.
 rules-of-access-why-too-large = Il token sarebbe troppo grande: chieda meno scope.
+rules-of-access-block-parents = Vieta anche le cartelle superiori
+rules-of-access-block-parents-hint = Altrimenti storage.read:/ apre anche una cartella /secret vietata.
+rules-of-access-block-parents-unfit = Vale solo per una regola che vieta una cartella con tutto ciò che sta sotto.
+rules-of-access-parents-blocked = Sono vietate anche le cartelle superiori.
 rules-of-access-attribute = Solo con questo attributo
 rules-of-access-attribute-hint = Un nome e un valore, come site=cern.
 rules-of-access-only-with = Solo con l’attributo { $attribute }.

@@ -178,7 +178,7 @@ impl NewScopePolicy {
         if description.chars().count() > policy::MAX_DESCRIPTION {
             return Err(invalid("The description string must be at most 512 characters long"));
         }
-        Ok(PolicyFields { description, rule, matching, selector, attribute: None, scopes })
+        Ok(PolicyFields { description, rule, matching, selector, attribute: None, scopes, block_parents: false })
     }
 }
 
@@ -239,13 +239,17 @@ async fn replace(call: Call<NewScopePolicy>) -> Result<(), IamError> {
     let fields = asked(&call).await;
     let done = call.transact(|tx| {
         call.may(tx, Right::Administer)?;
-        // INDIGO's clients don't know of attributes, and must not widen a policy by sending it back.
+        // INDIGO's clients don't know of attributes or `block_parents`, and must not widen a policy by sending it back.
         let stored = call
             .see(tx, Right::Administer)?
             .policy(policy_id(&call)?)?
             .map(|stored| stored.row.fields())
             .transpose()?;
-        let fields = PolicyFields { attribute: stored.and_then(|stored| stored.attribute), ..fields.clone()? };
+        let mut fields = fields.clone()?;
+        if let Some(stored) = stored {
+            fields.attribute = stored.attribute;
+            fields.block_parents = stored.block_parents && fields.denies_paths();
+        }
         let done = policy::update(tx, call.realm_id(), policy_id(&call)?, &fields, None, &call.caller)?;
         let refusal = |error| -> Stop<IamError> {
             match error {

@@ -109,6 +109,7 @@ fn scope_policies(plan: &mut Plan, site: &Site<'_>) {
         own.sort();
         let policy = Policy {
             attribute: None,
+            block_parents: false,
             description: row.text("description").to_owned(),
             rule: row.text("rule").to_owned(),
             matching: Some(row.text("matching_policy")).filter(|text| !text.is_empty()).unwrap_or("EQ").to_owned(),

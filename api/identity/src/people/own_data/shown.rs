@@ -191,7 +191,10 @@ shown! {
     Consent { approvals, exchange, }
     Approval { redirect_uri, scope, expires_ms, given_ms, for_everybody, }
     Exchange { scope, since_ms, until_ms, - born_revision }
-    ScopePolicy { description, attribute_name, attribute_value, scopes, all_scopes, created_ms, modified_ms, - rule matching account group }
+    ScopePolicy {
+        description, attribute_name, attribute_value, scopes, all_scopes, block_parents, created_ms, modified_ms,
+        - rule matching account group
+    }
     HeldEndDate { end_ms, held_ms, - extended_ms inherited_ms }
     GivenRole { since_ms, ends_ms, }
     Assignment { since_ms, starts_ms, ends_ms, - born }

@@ -227,6 +227,7 @@ fn scopes_are_filtered_before_consent_and_at_each_issuance() {
         matching: Matching::Equal,
         selector: Selector::Everybody,
         attribute: None,
+        block_parents: false,
         scopes: Some(vec!["profile".into()]),
     };
     flow.world.decided(|tx| policy::create(tx, &vo(), &fields, &root())).unwrap();

@@ -97,6 +97,9 @@ pub(super) fn check(
     if fields.attribute.is_some() && read.level() < raft_store_core::Level::PEOPLE {
         return Ok(Err(InvalidPolicy::AttributeTooEarly.into()));
     }
+    if fields.block_parents && read.level() < raft_store_core::Level::RELEASE_0_4 {
+        return Ok(Err(InvalidPolicy::BlockParentsTooEarly.into()));
+    }
     match fields.selector {
         Selector::Account(id) if user::get(read, realm, id)?.is_none() => {
             return Ok(Err(CreatePolicyError::NoSuchAccount));
@@ -149,6 +152,9 @@ pub(super) fn described(fields: &PolicyFields) -> Value {
     });
     if let (Some(all), Some((name, value))) = (described.as_object_mut(), &fields.attribute) {
         all.insert("attribute".to_owned(), format!("{name}={value}").into());
+    }
+    if let Some(all) = described.as_object_mut().filter(|_| fields.block_parents) {
+        all.insert("block_parents".to_owned(), true.into());
     }
     described
 }

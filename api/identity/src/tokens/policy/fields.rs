@@ -21,6 +21,8 @@ pub struct PolicyFields {
     pub attribute: Option<(String, String)>,
     /// Which scopes; `None`: all.
     pub scopes: Option<Vec<String>>,
+    /// Whether a policy that denies paths also denies their parent directories, whose scopes would open them.
+    pub block_parents: bool,
 }
 
 /// Why a policy is none.
@@ -43,6 +45,12 @@ pub enum InvalidPolicy {
         "a policy can ask for an attribute once the cluster's upgrade is finalised: run `woadctl upgrade finalise`"
     )]
     AttributeTooEarly,
+    /// `block_parents` is set in a policy that denies no paths.
+    #[error("block_parents applies only to a policy with the rule DENY and the matching PATH")]
+    BlockParents,
+    /// Nodes of 0.3 would ignore `block_parents`.
+    #[error("block_parents can be set once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
+    BlockParentsTooEarly,
     /// More than [`MAX_POLICY_SCOPES`].
     #[error("more than {MAX_POLICY_SCOPES} scopes")]
     TooManyScopes,
@@ -67,7 +75,21 @@ impl PolicyFields {
             selector: Selector::Everybody,
             attribute: None,
             scopes: None,
+            block_parents: false,
         }
+    }
+
+    /// Whether it denies paths, so that [`block_parents`](Self::block_parents) can be set.
+    #[must_use]
+    pub fn denies_paths(&self) -> bool {
+        (self.rule, self.matching) == (Rule::Deny, Matching::Path)
+    }
+
+    /// Whether it denies a path, but not the scopes of that path's parent directories.
+    #[must_use]
+    pub fn leaves_parents_open(&self) -> bool {
+        let has_parent = |scope: &String| scope.split_once(":/").is_some_and(|(_, path)| !path.is_empty());
+        self.denies_paths() && !self.block_parents && self.scopes.iter().flatten().any(has_parent)
     }
 
     /// Reads `name=value`. Text without `=` gets no name, and is refused when the policy is checked.
@@ -83,6 +105,9 @@ impl PolicyFields {
         text::check(&self.description, 0, MAX_DESCRIPTION).map_err(InvalidPolicy::Description)?;
         if let Some((name, value)) = &self.attribute {
             text::check(name, 1, 64).and(text::check(value, 0, 256)).map_err(|_| InvalidPolicy::Attribute)?;
+        }
+        if self.block_parents && !self.denies_paths() {
+            return Err(InvalidPolicy::BlockParents);
         }
         let Some(scopes) = &self.scopes else {
             return match self.matching {
@@ -121,6 +146,7 @@ impl PolicyFields {
         };
         (self.rule, self.matching, self.selector) == (other.rule, other.matching, other.selector)
             && self.attribute == other.attribute
+            && self.block_parents == other.block_parents
             && sorted(self) == sorted(other)
     }
 
@@ -139,6 +165,7 @@ impl PolicyFields {
             Selector::Everybody => (Vec::new(), Vec::new()),
         };
         (row.attribute_name, row.attribute_value) = self.attribute.clone().unwrap_or_default();
+        row.block_parents = self.block_parents;
         row.all_scopes = self.scopes.is_none();
         row.scopes = self.scopes.clone().unwrap_or_default();
     }

@@ -86,11 +86,28 @@ fn split(scope: &str) -> Option<(&str, &str)> {
     (!prefix.is_empty()).then(|| (prefix, path.trim_start_matches(':')))
 }
 
+/// A scope's name and normalised path; `None` if it has no valid path.
+fn parse_path_scope(scope: &str) -> Option<(&str, ScopePath)> {
+    let (prefix, path) = split(scope)?;
+    Some((prefix, ScopePath::parse(path).ok()?))
+}
+
+/// Whether two scopes are equal once their paths are percent-decoded.
+fn is_same_scope(one: &str, other: &str) -> bool {
+    if !one.contains('%') && !other.contains('%') {
+        return one == other;
+    }
+    match (parse_path_scope(one), parse_path_scope(other)) {
+        (Some(one), Some(other)) => one.0 == other.0 && one.1.decoded() == other.1.decoded(),
+        _ => one == other,
+    }
+}
+
 /// A policy's scopes, made ready.
 pub(super) enum Matcher {
     All,
     Equal(Vec<String>),
-    Path(Vec<(String, ScopePath)>),
+    Path { paths: Vec<(String, ScopePath)>, block_parents: bool },
     Regexp(Vec<Arc<Regex>>),
 }
 
@@ -105,10 +122,9 @@ impl Matcher {
             Matching::Equal => Self::Equal(row.scopes.clone()),
             Matching::Path => {
                 let parsed = row.scopes.iter().map(|scope| {
-                    let (prefix, path) = split(scope).ok_or_else(corrupt)?;
-                    Ok((prefix.to_owned(), ScopePath::parse(path).map_err(|_| corrupt())?))
+                    parse_path_scope(scope).map(|(prefix, path)| (prefix.to_owned(), path)).ok_or_else(corrupt)
                 });
-                Self::Path(parsed.collect::<Result<_, Abort>>()?)
+                Self::Path { paths: parsed.collect::<Result<_, Abort>>()?, block_parents: row.block_parents }
             }
             Matching::Regexp => {
                 let compiled = row.scopes.iter().map(|scope| compiled(scope).map_err(|_| corrupt()));
@@ -121,7 +137,7 @@ impl Matcher {
     pub(super) fn named(&self) -> Vec<Scope> {
         match self {
             Self::Equal(scopes) => scopes.iter().flat_map(|scope| Scope::parse(scope)).collect(),
-            Self::Path(paths) => {
+            Self::Path { paths, .. } => {
                 paths.iter().flat_map(|(name, path)| Scope::parse(&format!("{name}:{}", path.as_str()))).collect()
             }
             Self::All | Self::Regexp(_) => Vec::new(),
@@ -133,18 +149,25 @@ impl Matcher {
     pub(super) fn matches(&self, rule: Rule, asked: &Scope) -> bool {
         match self {
             Self::All => true,
-            Self::Equal(scopes) => scopes.iter().any(|scope| scope == asked.as_str()),
-            Self::Path(paths) => split(asked.as_str()).is_some_and(|(prefix, path)| {
+            Self::Equal(scopes) => scopes.iter().any(|scope| is_same_scope(scope, asked.as_str())),
+            Self::Path { paths, block_parents } => split(asked.as_str()).is_some_and(|(prefix, path)| {
                 let mut same = paths.iter().filter(|(held, _)| held == prefix);
                 match ScopePath::parse(path) {
-                    Ok(path) => same.any(|(_, held)| held.holds(&path)),
+                    Ok(path) => same.any(|(_, held)| held.holds(&path) || (*block_parents && path.holds(held))),
                     Err(_) => rule == Rule::Deny && same.next().is_some(),
                 }
             }),
-            Self::Regexp(patterns) => patterns.iter().any(|pattern| pattern.is_match(asked.as_str())),
+            Self::Regexp(patterns) => {
+                let is_match = |scope: &str| patterns.iter().any(|pattern| pattern.is_match(scope));
+                is_match(asked.as_str())
+                    || parse_path_scope(asked.as_str()).is_some_and(|(prefix, path)| {
+                        path.spellings().iter().any(|path| is_match(&format!("{prefix}:{path}")))
+                    })
+            }
         }
     }
 }
+
 /// Whether a policy over this one scope speaks of `asked`; `None` when there can't be such a policy.
 pub(crate) fn scope_matches(matching: Matching, rule: Rule, scope: &str, asked: &Scope) -> Option<bool> {
     let scopes = vec![stored_form(matching, scope).ok()?];

@@ -19,6 +19,8 @@ mod update;
 #[cfg(test)]
 mod model_test;
 #[cfg(test)]
+mod path_test;
+#[cfg(test)]
 mod tests;
 
 use raft_store_core::{Abort, Read, Stored};

@@ -57,6 +57,9 @@ pub struct ScopePolicy {
     /// The value that the attribute must have.
     #[prost(string, tag = "11")]
     pub attribute_value: String,
+    /// See [`PolicyFields::block_parents`].
+    #[prost(bool, tag = "12")]
+    pub block_parents: bool,
 }
 
 impl ScopePolicy {
@@ -73,6 +76,7 @@ impl ScopePolicy {
             attribute: (!self.attribute_name.is_empty())
                 .then(|| (self.attribute_name.clone(), self.attribute_value.clone())),
             scopes: (!self.all_scopes).then(|| self.scopes.clone()),
+            block_parents: self.block_parents,
         })
     }
 

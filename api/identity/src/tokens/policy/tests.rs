@@ -15,7 +15,15 @@ fn scene() -> Scene {
 
 fn fields(rule: Rule, matching: Matching, scopes: &[&str]) -> PolicyFields {
     let scopes = Some(scopes.iter().map(|&scope| scope.to_owned()).collect());
-    PolicyFields { description: String::new(), rule, matching, selector: EVERYBODY, attribute: None, scopes }
+    PolicyFields {
+        description: String::new(),
+        rule,
+        matching,
+        selector: EVERYBODY,
+        attribute: None,
+        scopes,
+        block_parents: false,
+    }
 }
 
 fn stored(scene: &Scene) -> Vec<(u64, PolicyFields)> {

@@ -61,7 +61,7 @@ fn shape<'a>(scope: &'a str, own: &[String]) -> Result<Shape<'a>, ScopeFault> {
     Ok(Shape::Equal)
 }
 
-/// The scope in the one form in which it is stored, granted and compared: a path without its final `/`. `own` names the realm's
+/// The scope in the one form in which it is stored, granted and compared: with a normalised path. `own` names the realm's
 /// own scopes that a path follows.
 ///
 /// # Errors

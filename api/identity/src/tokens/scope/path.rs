@@ -1,13 +1,23 @@
-//! The path of a path scope: absolute, normal, compared literally at `/` boundaries (WLCG profile §2.2).
+//! The path of a path scope: absolute, normalised, and compared at `/` boundaries after percent-decoding (WLCG profile §2.2.1).
+
+use std::borrow::Cow;
+
+use percent_encoding::{AsciiSet, CONTROLS, NON_ALPHANUMERIC, percent_decode_str, utf8_percent_encode};
 
 use super::list::ScopeFault;
+
+/// The ASCII characters that a scope can only contain percent-encoded.
+const ALWAYS_ENCODED: &AsciiSet = &CONTROLS.add(b' ').add(b'"');
+/// Everything but the separator and the unreserved characters (RFC 3986 §2.3).
+const NOT_UNRESERVED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'/').remove(b'-').remove(b'.').remove(b'_').remove(b'~');
 
 /// An absolute path without `.` or `..` segments, empty segments, final `/` or encodings of any of these.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct ScopePath(String);
 
 impl ScopePath {
-    /// Parses a path. One final `/` is dropped; anything else that is not normal is refused rather than repaired.
+    /// Parses a path. One final `/` is dropped and percent-encodings are normalised (RFC 3986 §6.2.2); anything else that
+    /// is not normal is rejected rather than repaired.
     pub(crate) fn parse(text: &str) -> Result<Self, ScopeFault> {
         let rest = text.strip_prefix('/').ok_or(ScopeFault::Path)?;
         if rest.is_empty() {
@@ -19,20 +29,57 @@ impl ScopePath {
                 return Err(ScopeFault::Path);
             }
         }
-        Ok(Self(format!("/{rest}")))
+        Ok(Self(normalise_encodings(text.strip_suffix('/').unwrap_or(text), char::to_ascii_uppercase)))
     }
 
     pub(crate) fn as_str(&self) -> &str {
         &self.0
     }
 
+    /// The path as a storage service reads it.
+    pub(crate) fn decoded(&self) -> Cow<'_, str> {
+        percent_decode_str(&self.0).decode_utf8_lossy()
+    }
+
     /// Whether `other` is this path or lies below it.
     pub(crate) fn holds(&self, other: &Self) -> bool {
-        if self.0 == "/" || self.0 == other.0 {
-            return true;
-        }
-        other.0.strip_prefix(self.0.as_str()).is_some_and(|rest| rest.starts_with('/'))
+        self.0 == "/"
+            || other
+                .decoded()
+                .strip_prefix(&*self.decoded())
+                .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
     }
+
+    /// The ways in which the author of a regular expression may have written this path: decoded, and with the fewest or the
+    /// most encodings in either letter case. Empty if there is only one way.
+    pub(crate) fn spellings(&self) -> Vec<String> {
+        if self.0.bytes().all(|byte| byte == b'/' || is_unreserved(byte)) {
+            return Vec::new();
+        }
+        let decoded = self.decoded().into_owned();
+        let upper = [ALWAYS_ENCODED, NOT_UNRESERVED].map(|set| utf8_percent_encode(&decoded, set).to_string());
+        let lower = upper.each_ref().map(|text| normalise_encodings(text, char::to_ascii_lowercase));
+        upper.into_iter().chain(lower).chain([decoded]).collect()
+    }
+}
+
+const fn is_unreserved(byte: u8) -> bool {
+    byte.is_ascii_alphanumeric() || matches!(byte, b'-' | b'.' | b'_' | b'~')
+}
+
+/// Decodes unreserved characters, and writes the digits of the other encodings in one letter case.
+fn normalise_encodings(path: &str, to_case: fn(&char) -> char) -> String {
+    let mut parts = path.split('%');
+    let mut normalised = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        let (digits, rest) = part.split_at_checked(2).unwrap_or((part, ""));
+        match u8::from_str_radix(digits, 16) {
+            Ok(byte) if is_unreserved(byte) => normalised.push(char::from(byte)),
+            _ => normalised.extend(['%'].into_iter().chain(digits.chars().map(|digit| to_case(&digit)))),
+        }
+        normalised.push_str(rest);
+    }
+    normalised
 }
 
 /// Whether every `%` begins an encoding of something that cannot change a path's shape, however often it is decoded.
@@ -73,7 +120,8 @@ mod tests {
             ("/a/b.c", "/a/b.c"),
             ("/a%20b", "/a%20b"),
             ("/a;v=1", "/a;v=1"),
-            ("/%c3%a9", "/%c3%a9"),
+            ("/%c3%a9", "/%C3%A9"),
+            ("/s%65cret/%7e%2b+", "/secret/~%2B+"),
             ("/...", "/..."),
             ("/a..b", "/a..b"),
         ] {

@@ -120,7 +120,15 @@ impl Scene {
         scopes: Option<&[&str]>,
     ) -> Result<PolicyId, CreatePolicyError> {
         let scopes = scopes.map(|scopes| scopes.iter().map(|&scope| scope.to_owned()).collect());
-        let fields = PolicyFields { description: String::new(), rule, matching, selector, attribute: None, scopes };
+        let fields = PolicyFields {
+            description: String::new(),
+            rule,
+            matching,
+            selector,
+            attribute: None,
+            scopes,
+            block_parents: false,
+        };
         self.decided(|tx| policy::create(tx, &vo(), &fields, &root())).map(|(id, _)| id)
     }
 
