@@ -11,7 +11,7 @@ use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
 use woad_identity::registration::{self, RegistrationRequest, RequestStatus};
 use woad_identity::restore::life_of;
-use woad_identity::text::fold;
+use woad_identity::text::{fold, mailbox};
 use woad_identity::user::Users;
 use woad_identity::{RealmId, domain, group_request as requests, mail_mark, realm};
 
@@ -54,7 +54,7 @@ pub fn due(view: &View<'_>, realm: &Stored<Realms>) -> Result<Vec<Digest>, Abort
     let mut all: BTreeMap<String, Digest> = BTreeMap::new();
     let life = life_of(view.revision());
     let mut add = |to: To, (since, written): (u64, Revision), who: String, is_registration: bool| {
-        let digest = all.entry(fold::email(&to.address)).or_insert_with(|| Digest { to, ..Digest::default() });
+        let digest = all.entry(mailbox::key(&to.address)).or_insert_with(|| Digest { to, ..Digest::default() });
         digest.registrations += usize::from(is_registration);
         digest.group_requests += usize::from(!is_registration);
         digest.waiting.push((since, who));

@@ -42,7 +42,7 @@ pub fn mail(
     if !may_cause_mail(tx, &realm.key, &to.address, caller.address())? {
         return refuse(NotMailed::TooMany);
     }
-    let secret = pending::mail_secret(tx, realm, token)?;
+    let secret = pending::mail_secret(tx, realm, token, &to.address)?;
     let mailing = Mailing {
         letter: Letter::FactorConfirm,
         to: &to,

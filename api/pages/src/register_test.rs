@@ -122,7 +122,7 @@ async fn nobody_learns_who_is_a_member() {
     let taken = [&fields[..], &[("email", "Bob@example.org")]].concat();
     let member = slowly(&world, &world.browser(), "/register", &taken).await;
     assert_eq!((stranger.status, stranger.location()), (member.status, member.location()));
-    assert_eq!(mails(&world).last().unwrap().0, "Bob@example.org", "the mail tells them");
+    assert_eq!(mails(&world).last().unwrap().0, "bob@example.org", "the mail tells them");
 }
 
 #[tokio::test]

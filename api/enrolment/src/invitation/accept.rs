@@ -10,7 +10,7 @@ use woad_identity::domain::{self, user};
 use woad_identity::invitation::{self, Invitation, Invitations};
 use woad_identity::opaque::TokenHash;
 use woad_identity::realm::Realms;
-use woad_identity::text::fold;
+use woad_identity::text::mailbox;
 use woad_identity::user::User;
 
 use super::give::fulfil;
@@ -37,10 +37,10 @@ pub enum Accepted {
     Later,
 }
 
-/// Whether an address is one of a person's, however it is written.
+/// Whether one of a user's email addresses reaches the same mailbox as this one.
 #[must_use]
 pub fn has_address(person: &User, address: &str) -> bool {
-    person.emails.iter().any(|email| fold::email(&email.value) == fold::email(address))
+    person.emails.iter().any(|email| mailbox::is_same(&email.value, address))
 }
 
 /// Accepts an invitation as the member who is signed in. Their profile stays as it is.

@@ -4,7 +4,7 @@ use raft_store_core::{Read as _, Stored, Tx, TxDecision};
 use woad_identity::invitation::{self, Invitation, Invitations};
 use woad_identity::opaque::TokenHash;
 use woad_identity::realm::Realms;
-use woad_identity::text::{fold, trimmed};
+use woad_identity::text::{mailbox, trimmed};
 use woad_identity::{Caller, Class, Decided, Refusal, RequestId, UserId};
 
 use super::NoInvitation;
@@ -81,7 +81,7 @@ pub fn register(
         return Ok(TxDecision::NoWrite(Err(NoInvitation.into())));
     };
     let new = NewRegistration { invitation: Some(found.key.1), group: None, ..new.clone() };
-    let is_invited = fold::email(trimmed(&new.email)) == fold::email(&found.row.email);
+    let is_invited = mailbox::is_same(trimmed(&new.email), &found.row.email);
     if is_invited && stands(tx, realm, &found.row)? {
         let admitted = registration::admit(tx, realm, &new, id, person, fresh, caller)?;
         return Ok(admitted.map(|done| done.map(|_| Registered::Admitted).map_err(RegisterError::from)));

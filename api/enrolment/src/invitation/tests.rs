@@ -207,3 +207,17 @@ fn a_member_with_several_addresses_joins_by_any() {
     let (_, fresh) = scene.invite(&scene.by(ADA), "MV@lab.example", &[FREE]).unwrap().unwrap();
     assert_eq!(scene.accept(&fresh, MIRA), Ok(Accepted::Joined));
 }
+
+#[test]
+fn an_invitation_verifies_only_the_mailbox_that_it_was_sent_to() {
+    let scene = scene();
+    let (_, invitation) = scene.invite(&scene.by(ADA), "lena@straße.example", &[]).unwrap().unwrap();
+    let new = crate::registration::NewRegistration {
+        email: "lena@strasse.example".into(),
+        ..crate::registration::testing::lena()
+    };
+    let (realm, fresh, stranger) = (scene.realm_row(), scene.fresh(), Caller::anonymous(None, "r"));
+    let ids = (woad_identity::RequestId([7; 16]), UserId([7; 16]));
+    let registered = scene.decided(|tx| register(tx, &realm, &invitation.token.hash(), &new, ids, &fresh, &stranger));
+    assert_eq!(registered, Registered::Applied);
+}

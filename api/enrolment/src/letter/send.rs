@@ -5,7 +5,7 @@ use serde_json::{Map, Value};
 use woad_identity::ids::MessageId;
 use woad_identity::outbox::{self, Content, Mail, NewMessage, OutboxError, Priority};
 use woad_identity::realm::{Realm, Realms};
-use woad_identity::text::one_line;
+use woad_identity::text::{mailbox, one_line};
 use woad_identity::user::User;
 
 use super::kind::Letter;
@@ -88,7 +88,7 @@ pub(crate) fn send_with_priority(
     let Mailing { letter, to, values, topic, valid_until } = mailing;
     let values = whole(*letter, realm, &to.name, values);
     let written = text::write(tx, realm, *letter, &to.language, &values)?;
-    let (to, html) = (to.address.clone(), String::new());
+    let (to, html) = (mailbox::normalise(&to.address), String::new());
     let content = Content::Mail(Mail { to, subject: written.subject, text: written.text, html });
     let new = NewMessage { about: letter.name(), content: &content, priority, topic, valid_until: *valid_until };
     Ok(outbox::put(tx, Some(&realm.key), &new, random)?.into_inner())

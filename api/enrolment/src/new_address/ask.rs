@@ -5,7 +5,7 @@ use serde_json::json;
 use woad_identity::access::{self, Caller, Right};
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
-use woad_identity::text::{fold, trimmed};
+use woad_identity::text::{mailbox, trimmed};
 use woad_identity::user::is_email;
 use woad_identity::{Class, Decided, Refusal, domain, mail_mark};
 
@@ -67,7 +67,7 @@ pub fn ask(
     if !is_email(address) {
         return refuse(AskError::Invalid);
     }
-    let same = |now: &str| fold::email(now) == fold::email(address);
+    let same = |now: &str| mailbox::is_same(now, address);
     if stored.row.primary_email().is_some_and(|now| now.verified && same(&now.value)) {
         return refuse(AskError::Same);
     }

@@ -5,7 +5,7 @@ use serde_json::json;
 use woad_identity::access::{self, Caller, Right};
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
-use woad_identity::text::fold;
+use woad_identity::text::{fold, mailbox};
 use woad_identity::user::{self, Email, Provenance, UpdateUserError, User, UserPatch, Users};
 use woad_identity::{Class, Decided, Refusal, domain, mail_mark};
 
@@ -94,7 +94,7 @@ fn tell_old(
     new: &str,
     random: [u8; 10],
 ) -> Result<Result<(), OutboxError>, Abort> {
-    let old = To::person(&before.row).filter(|old| fold::email(&old.address) != fold::email(new));
+    let old = To::person(&before.row).filter(|old| !mailbox::is_same(&old.address, new));
     let Some(to) = old else { return Ok(Ok(())) };
     let help = Some(&realm.row.support_mail).filter(|help| !help.is_empty());
     let mailing = Mailing {

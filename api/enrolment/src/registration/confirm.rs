@@ -6,7 +6,7 @@ use woad_identity::link::{self, LinkKind};
 use woad_identity::opaque::TokenHash;
 use woad_identity::realm::{Admission, Realms};
 use woad_identity::registration::{self, RegistrationRequest, RegistrationRequests, RequestStatus};
-use woad_identity::text::fold;
+use woad_identity::text::mailbox;
 use woad_identity::{Caller, Decided, RealmId, RequestId, domain};
 
 use super::decide::approved;
@@ -57,8 +57,7 @@ pub fn confirm(
             admitted(tx, realm, (id, proved), token, random, caller)?
         }
         RequestStatus::Approved if !found.row.proved => {
-            let theirs = fold::email(&found.row.email);
-            let is_it = |address: &str| fold::email(address) == theirs;
+            let is_it = |address: &str| mailbox::is_same(address, &found.row.email);
             domain::user::prove_address(tx, &realm.key, found.row.account()?, is_it, &allowed)?;
             RegistrationRequest { proved: true, ..found.row }
         }

@@ -126,7 +126,7 @@ pub fn decide(
                 Ok(person) => person,
                 Err(error) => return refuse(error.into()),
             };
-            let message = tell_approved(tx, realm, id, (&row, &person), fresh, caller)?;
+            let message = tell_approved(tx, realm, id, &person, fresh, caller)?;
             approved(tx, &allowed, id, row, &person, message)?
         }
         Decision::Refuse { reason, tell } => {

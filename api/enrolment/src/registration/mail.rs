@@ -9,6 +9,7 @@ use woad_identity::link::{self, LinkKind};
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
 use woad_identity::registration::RegistrationRequest;
+use woad_identity::text::fold;
 use woad_identity::user::Users;
 use woad_identity::{Caller, RequestId, domain};
 
@@ -87,10 +88,13 @@ pub(super) fn tell_member(
 ) -> Result<Result<MessageId, OutboxError>, Abort> {
     let help = Some(&realm.row.support_mail).filter(|help| !help.is_empty());
     let link = address(&realm.row, "/login");
+    // The typed address only resembles the stored one, and may be another mailbox. Without a match, it was the user name.
+    let stored = member.row.emails.iter().find(|email| fold::email(&email.value) == fold::email(&row.email));
+    let recipient = stored.map_or(&member.row.user_name, |email| &email.value).clone();
     let mailing = Mailing {
         letter: Letter::RegistrationKnown,
         // Not by any name: whoever applied has chosen one, and the member's is nobody else's affair.
-        to: &To { name: String::new(), ..to(row) },
+        to: &To { address: recipient, name: String::new(), ..to(row) },
         values: json!({ "user": member.row.user_name, "link": link, "help": help }),
         topic: &format!("registration-known/{}", member.key.1),
         valid_until: None,
@@ -104,17 +108,18 @@ pub(super) fn tell_approved(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
     id: RequestId,
-    (row, person): (&RegistrationRequest, &Stored<Users>),
+    person: &Stored<Users>,
     fresh: &Fresh,
     caller: &Caller,
 ) -> Result<Option<MessageId>, Abort> {
+    let Some(recipient) = To::person(&person.row) else { return Ok(None) };
     if !link_to_password(tx, realm, person, fresh, caller)? {
         return Ok(None);
     }
     let link = address(&realm.row, &format!("/link/{}", fresh.token.reveal()));
     let mailing = Mailing {
         letter: Letter::RegistrationApproved,
-        to: &To::person(&person.row).unwrap_or_else(|| to(row)),
+        to: &recipient,
         values: json!({ "user": person.row.user_name, "link": link, "days": DAYS }),
         topic: &format!("registration/{id}"),
         valid_until: Some(after(tx.now(), LINK_LIFE)),

@@ -125,7 +125,7 @@ fn password(
     // No link works for somebody who is suspended.
     let person = user::get(tx, &realm.key, account)?.filter(|person| user::is_active(&person.row, tx.now()));
     let Some(person) = person else { return Ok(Err(nothing)) };
-    let message = tell_approved(tx, realm, id, (&row, &person), fresh, caller)?;
+    let message = tell_approved(tx, realm, id, &person, fresh, caller)?;
     let sent = message.map(|message| RegistrationRequest { message: message.0.to_vec(), ..row });
     Ok(sent.ok_or(SendAgainError::Mail(OutboxError::Full)))
 }

@@ -182,7 +182,7 @@ fn whoever_applies_with_a_members_address_is_told_by_mail_alone() {
     assert_eq!(scene.application(&link), None);
     let letters = scene.letters();
     let (to, about, text) = &letters[0];
-    assert_eq!((to.as_str(), about.as_str()), ("Mira@example.org", "registration-known"));
+    assert_eq!((to.as_str(), about.as_str()), ("mira@example.org", "registration-known"));
     assert!(text.contains("\"mira\"") && !text.contains("Lena"), "{text}");
 }
 
@@ -350,4 +350,12 @@ fn strangers_do_not_have_floods_of_mail_sent() {
     let sent = (0..20).filter(|_| scene.applies(&lena(), &stranger()).is_ok()).count();
     assert!((1..10).contains(&sent), "{sent}");
     assert!(scene.applies(&lena(), &scene.by(ADA)).is_ok(), "whoever decides is no stranger");
+}
+
+#[test]
+fn an_email_about_a_member_goes_to_the_stored_address() {
+    let scene = Scene::with_registration();
+    scene.person(woad_identity::UserId([0x55; 16]), "strasse", "", None);
+    scene.applies(&NewRegistration { email: "straße@example.org".into(), ..lena() }, &stranger()).unwrap();
+    assert_eq!(scene.letters()[0].0, "strasse@example.org");
 }

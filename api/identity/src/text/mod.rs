@@ -2,6 +2,7 @@
 
 pub mod fold;
 mod lines;
+pub mod mailbox;
 
 pub use lines::lines;
 

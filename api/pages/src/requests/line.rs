@@ -6,7 +6,7 @@ use woad_enrolment::group_request::called;
 use woad_enrolment::registration::{Application, Likeness, similar};
 use woad_identity::access::{self, Caller, Right};
 use woad_identity::registration::RegistrationRequest;
-use woad_identity::text::fold;
+use woad_identity::text::{fold, mailbox};
 use woad_identity::user::User;
 use woad_identity::{UserId, invitation};
 
@@ -94,9 +94,7 @@ pub(super) fn invited(
     let (lang, Some(id)) = (visit.lang, row.invitation()?) else { return Ok(None) };
     Ok(Some(match invitation::get(view, &visit.call.realm.key, id)? {
         None => plain(&lang.text("requests-invited-gone")),
-        Some(found) if fold::email(&found.row.email) == fold::email(&row.email) => {
-            plain(&lang.text("requests-invited-lapsed"))
-        }
+        Some(found) if mailbox::is_same(&found.row.email, &row.email) => plain(&lang.text("requests-invited-lapsed")),
         Some(found) => around(lang, "requests-invited", "address", &found.row.email),
     }))
 }

@@ -7,7 +7,7 @@ use super::record::User;
 use crate::access::Right;
 use crate::ids::UserId;
 use crate::realm::Realm;
-use crate::text::fold;
+use crate::text::mailbox;
 
 /// The fields to set; those that are `None` stay. An empty string or list unsets a field. Lists are replaced whole: to
 /// add or remove an entry, compute the new list in the same transaction.
@@ -196,7 +196,7 @@ pub fn changed_fields(old: &User, new: &User) -> Vec<&'static str> {
 
 fn emails_over(old: &[Email], mut new: Vec<Email>, provenance: Provenance) -> Vec<Email> {
     for email in &mut new {
-        let before = old.iter().find(|before| fold::email(&before.value) == fold::email(&email.value));
+        let before = old.iter().find(|before| mailbox::is_same(&before.value, &email.value));
         email.verified |= before.is_some_and(|before| before.verified);
         email.provenance = before.map_or(provenance.stored(), |before| before.provenance);
     }

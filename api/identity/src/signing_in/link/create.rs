@@ -11,8 +11,8 @@ use crate::domain_error::{Class, Refusal};
 use crate::ids::{RealmId, UserId};
 use crate::obstacle::{self, Way};
 use crate::opaque::TokenHash;
-use crate::user::{self, email_key};
-use crate::{Decided, refuse};
+use crate::text::mailbox;
+use crate::{Decided, refuse, user};
 
 /// The longest lifetime of a link for somebody who has a password: see [`LinkKind::longest`].
 pub const MAX_LIFETIME: Duration = Duration::from_secs(3600);
@@ -82,7 +82,7 @@ pub fn create(
         born_revision: tx.revision().0,
         proves: match kind {
             LinkKind::NewAccount | LinkKind::ForgottenPassword => {
-                person.row.primary_email().map_or_else(Vec::new, |to| email_key(&to.value).to_vec())
+                person.row.primary_email().map_or_else(Vec::new, |to| mailbox::digest(&to.value))
             }
             LinkKind::FirstAdministrator | LinkKind::SetPassword => Vec::new(),
         },

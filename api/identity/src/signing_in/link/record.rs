@@ -79,7 +79,8 @@ pub struct OneTimeLink {
     /// The revision of the state it was made from: a "not before" marker above it kills it.
     #[prost(uint64, tag = "5")]
     pub born_revision: u64,
-    /// The key of the address to which it was mailed: whoever uses it has shown that the address is theirs. Empty: of none.
+    /// The digest of the mailbox to which it was sent; empty: it was not emailed. The link verifies that address, and is valid
+    /// only while the account has it.
     #[prost(bytes = "vec", tag = "6")]
     pub proves: Vec<u8>,
 }

@@ -11,7 +11,8 @@ use crate::opaque::TokenHash;
 use crate::password::{self, PasswordHash};
 use crate::realm::RealmNotBefore;
 use crate::signin;
-use crate::user::{self, UserNotBefore, Users, email_key};
+use crate::text::mailbox;
+use crate::user::{self, UserNotBefore, Users};
 use crate::{Decided, refuse, restore};
 
 /// There is no such link, or no longer. Callers are not told which.
@@ -48,6 +49,9 @@ pub fn look(read: &impl Read, realm: &RealmId, hash: &TokenHash) -> Result<Resul
     if obstacle::between(read, &user, Way::OneTimeLink)?.is_some() {
         return Ok(Err(NoLink));
     }
+    if !row.proves.is_empty() && !user.row.emails.iter().any(|email| mailbox::digest(&email.value) == row.proves) {
+        return Ok(Err(NoLink));
+    }
     let kind = row.kind()?;
     if kind == LinkKind::NewAccount && password::stored(read, realm, id)?.is_some() {
         return Ok(Err(NoLink));
@@ -78,7 +82,7 @@ pub fn redeem(
     let caller = caller.as_user(user);
     let allowed = Allowed::proven(realm, &caller);
     allowed.record(tx, "link.redeem", &user.to_string(), json!({"kind": link.kind.name()}))?;
-    user::prove_address(tx, realm, user, |address| email_key(address).as_slice() == proves, &allowed)?;
+    user::prove_address(tx, realm, user, |address| mailbox::digest(address) == proves, &allowed)?;
     signin::forgive(tx, realm, user)?;
     password::change(tx, realm, user, new, &allowed)?;
     Ok(TxDecision::Commit(Ok(user)))

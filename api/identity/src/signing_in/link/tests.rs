@@ -12,6 +12,7 @@ use crate::password;
 use crate::session::testing::{person, set_active};
 use crate::signin::testing::{ANNA, HOME, RIGHT, ended, right_hash, sign_in, tried};
 use crate::testing::{World, root, vo};
+use crate::user::{self, Email, Provenance, UserPatch};
 
 const LIFE: Duration = Duration::from_secs(600);
 
@@ -114,4 +115,45 @@ fn a_link_ends_the_persons_sessions() {
     let live = world.store.look(|view| crate::session::live(view, &vo(), session.hash())).unwrap();
     assert_eq!(live, Err(crate::session::NoSession::UserEnded));
     assert!(sign_in(&world, HOME, None).is_ok());
+}
+
+/// Replaces Anna's email addresses, and returns them as they are stored.
+fn set_emails(world: &World, addresses: &[&str]) -> Vec<Email> {
+    let emails = addresses.iter().map(|address| Email { value: (*address).into(), ..Email::default() }).collect();
+    let (realm, patch) = (world.realm(), UserPatch { emails: Some(emails), ..UserPatch::default() });
+    world
+        .decided(|tx| user::update(tx, &realm, ANNA, &patch, None, Provenance::Administrator, &root()))
+        .unwrap()
+        .row
+        .emails
+}
+
+#[test]
+fn an_emailed_link_is_valid_only_while_the_account_has_its_mailbox() {
+    let cases: [(&[&str], bool); 5] = [
+        (&["Anna@Strasse.example"], true),
+        (&["anna@lab.example", "anna@strasse.example"], true),
+        (&["anna@lab.example"], false),
+        (&["anna@straße.example"], false),
+        (&[], false),
+    ];
+    for kind in [LinkKind::NewAccount, LinkKind::ForgottenPassword] {
+        for (addresses, is_valid) in cases {
+            let world = world();
+            set_emails(&world, &["anna@strasse.example"]);
+            world.decided(|tx| create(tx, &vo(), ANNA, kind, (hash("one"), LIFE), &root())).unwrap();
+            set_emails(&world, addresses);
+            assert_eq!(used(&world, "one").is_ok(), is_valid, "{kind:?} {addresses:?}");
+        }
+    }
+}
+
+#[test]
+fn verification_does_not_pass_to_a_similar_address() {
+    let world = world();
+    set_emails(&world, &["anna@strasse.example"]);
+    world.decided(|tx| create(tx, &vo(), ANNA, LinkKind::NewAccount, (hash("one"), LIFE), &root())).unwrap();
+    used(&world, "one").unwrap();
+    assert!(set_emails(&world, &["ANNA@strasse.example"])[0].verified);
+    assert!(!set_emails(&world, &["anna@straße.example"])[0].verified);
 }

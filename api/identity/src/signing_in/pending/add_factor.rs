@@ -16,6 +16,7 @@ use crate::obstacle::Obstacle;
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::session::Amr;
+use crate::text::mailbox;
 use crate::{Decided, refuse};
 
 /// What somebody adds.
@@ -68,12 +69,22 @@ fn adding(read: &impl Read, realm: &Stored<Realms>, token: &TokenHash) -> Result
 }
 
 /// What the link in the mail carries. It counts only in the browser that has this token: an owner who opens it elsewhere lets
-/// nobody in who has stolen their password.
+/// nobody in who has stolen their password. It is valid only while the account has the `address` to which it is sent.
 ///
 /// # Errors
 /// When storage fails, or this node is sealed.
-pub fn mail_secret(read: &impl Read, realm: &Stored<Realms>, token: &TokenHash) -> Result<String, Abort> {
-    continuation::write(read, &realm.key, Kind::FirstFactor, TokenHash::of(token.as_bytes()).as_bytes())
+pub fn mail_secret(
+    read: &impl Read,
+    realm: &Stored<Realms>,
+    token: &TokenHash,
+    address: &str,
+) -> Result<String, Abort> {
+    let mut payload = TokenHash::of(token.as_bytes()).as_bytes().to_vec();
+    // Nodes of 0.3 reject a link that names its mailbox.
+    if read.level() >= raft_store_core::Level::RELEASE_0_4 {
+        payload.extend(mailbox::digest(address));
+    }
+    continuation::write(read, &realm.key, Kind::FirstFactor, &payload)
 }
 
 /// Notes that the link was opened. The sign-in goes on under the hash of a fresh token: `next`.
@@ -88,9 +99,15 @@ pub fn open_mail(
     next: TokenHash,
 ) -> Decided<(), NoPending> {
     let opened = continuation::open(tx, &realm.key, Kind::FirstFactor, secret, Duration::from_millis(STEP_MS))?;
-    let is_own = opened.is_some_and(|opened| opened.payload == TokenHash::of(token.as_bytes()).as_bytes());
+    let browser = TokenHash::of(token.as_bytes());
+    let Some(sent_to) = opened.as_ref().and_then(|opened| opened.payload.strip_prefix(browser.as_bytes())) else {
+        return refuse(NoPending);
+    };
+    let has_mailbox = |pending: &LivePending| {
+        sent_to.is_empty() || pending.user.row.emails.iter().any(|email| mailbox::digest(&email.value) == sent_to)
+    };
     match look(tx, &realm.key, token)? {
-        Ok(pending) if is_own && waits_for_mail(tx, realm, &pending)? => {
+        Ok(pending) if has_mailbox(&pending) && waits_for_mail(tx, realm, &pending)? => {
             advance(tx, &realm.key, (token, next), PendingSignIn { mail_opened: true, ..pending.record }, &[])?;
             Ok(TxDecision::Commit(Ok(())))
         }

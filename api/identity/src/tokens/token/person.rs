@@ -18,7 +18,7 @@ use crate::user::{Address, Name, User, Users};
 
 /// Claims of access and ID tokens and of introspection that depend on the user's present data, but for those of
 /// [`affiliation`].
-const PERSONAL: [&str; 13] = [
+const PERSONAL: [&str; 14] = [
     ROLES_OF,
     REALM_ACCESS,
     RESOURCE_ACCESS,
@@ -28,6 +28,7 @@ const PERSONAL: [&str; 13] = [
     "groups",
     ROLES,
     "email",
+    "email_verified",
     "attr",
     ASSURANCE,
     WLCG_GROUPS,
@@ -212,6 +213,7 @@ impl Person {
             && let Some(email) = self.row.primary_email()
         {
             put(&mut out, "email", &email.value);
+            out.insert("email_verified".into(), email.verified.into());
         }
         self.attributes(&mut out, scopes);
         out
@@ -318,10 +320,11 @@ impl Person {
 fn with_single_claims(scopes: &ScopeList, tell: impl Fn(&ScopeList) -> Map<String, Value>) -> Map<String, Value> {
     let mut out = tell(scopes);
     for (claim, whole) in scopes.iter().filter_map(|scope| single_claim(scope.as_str())) {
-        let told = ScopeList::parse(whole).ok().and_then(|whole| tell(&whole).remove(claim));
-        if let Some(value) = told {
-            out.entry(claim).or_insert(value);
-        }
+        let all = ScopeList::parse(whole).map(|whole| tell(&whole)).unwrap_or_default();
+        // Some clients trust an address unless they are told that it is unverified.
+        out.extend(
+            all.into_iter().filter(|(name, _)| name == claim || (claim, name.as_str()) == ("email", "email_verified")),
+        );
     }
     out
 }

@@ -38,7 +38,10 @@ fn each_claim_can_be_told_without_the_rest_of_its_scope() {
     let all = scene.userinfo(&scene.access(ALL)).unwrap();
     assert_eq!((&all["gender"], &all["birthdate"]), (&json!("female"), &json!("0000-05-04")));
     for (claim, _) in SINGLE_CLAIMS {
-        let expected = json!({"sub": uid(1).to_string(), claim: all[claim]});
+        let mut expected = json!({"sub": uid(1).to_string(), claim: all[claim]});
+        if claim == "email" {
+            expected["email_verified"] = json!(true);
+        }
         assert_ne!(all[claim], Value::Null, "{claim}");
         assert_eq!(scene.userinfo(&scene.access(&format!("openid claim:{claim}"))).unwrap(), expected);
     }
