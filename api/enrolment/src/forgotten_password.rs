@@ -89,13 +89,21 @@ fn mail(
     if woad_identity::idm::checker_of(tx, person)?.is_some() {
         return Ok(false);
     }
+    let topic = format!("forgotten-password/{}", person.key.1);
+    if let Some(source) = woad_identity::password::forbidden_by(tx, person)? {
+        let provider = source.row.display_name().unwrap_or(source.key.1.as_str());
+        let values =
+            json!({ "user": person.row.user_name, "provider": provider, "link": address(&realm.row, "/login") });
+        let mailing = Mailing { letter: Letter::ExternalSignIn, to: &to, values, topic: &topic, valid_until: None };
+        let _ = send(tx, realm, &mailing, fresh.message)?;
+        return Ok(false);
+    }
     let (kind, how) = (LinkKind::ForgottenPassword, (fresh.token.hash(), LIFE));
     // Only the owner of the mailbox sees the link, so whoever asks needs no right.
     let made = link::create(tx, &realm.key, person.key.1, kind, how, &domain::entrusted(caller))?.into_inner();
     let Ok(made) = made else { return Ok(false) };
     let url = address(&realm.row, &format!("/link/{}", fresh.token.reveal()));
     let values = json!({ "user": person.row.user_name, "link": url, "minutes": LIFE.as_secs() / 60 });
-    let topic = format!("forgotten-password/{}", person.key.1);
     let letter = Letter::ForgottenPassword;
     let mailing = Mailing { letter, to: &to, values, topic: &topic, valid_until: Some(made.expires) };
     // An import may have brought an address that no mail can go to. Whoever asks must not learn of it.
@@ -166,6 +174,39 @@ mod tests {
         let verified =
             world.memory.look(|view| Ok(domain::user::get(view, &vo(), ANNA)?.unwrap().row.emails[0].verified));
         assert!(verified.unwrap(), "the link has shown that the address is theirs");
+    }
+
+    #[test]
+    fn a_providers_user_gets_a_first_password_only_where_it_is_allowed() {
+        const UNA: UserId = UserId([2; 16]);
+        let (world, system) = (world("en"), Caller::system());
+        world.person(UNA, "una", "", None);
+        let allow = |value| world.provide(UNA, &[("name", "The University"), ("local_passwords", value)]);
+        let set =
+            || world.memory.run(|tx| woad_identity::password::set(tx, &vo(), UNA, &cheap_password(), &system)).unwrap();
+        let is_valid = |mail: &Mail| world.memory.look(|view| link::look(view, &vo(), &link_in(mail))).unwrap().is_ok();
+        let request = || {
+            world.pass(Duration::from_secs(1800));
+            asked(&world, "una");
+            mails(&world).remove(0)
+        };
+
+        allow("false");
+        let text = request().text;
+        assert!(text.contains("Sign in with The University") && !text.contains("/link/"), "{text}");
+        assert!(set().is_err());
+
+        allow("true");
+        let mail = request();
+        assert!(is_valid(&mail));
+        allow("false");
+        assert!(!is_valid(&mail), "the link is checked again when it is used");
+
+        allow("true");
+        set().unwrap();
+        allow("false");
+        assert!(is_valid(&request()), "an existing password can be reset");
+        set().unwrap();
     }
 
     #[test]

@@ -9,6 +9,7 @@ use raft_store_core::{Abort, Declared, Read, Revision, Store, Timestamp, Tx, TxD
 use woad_identity::access::{self, Right, Seen};
 use woad_identity::client::{self, ClientPatch, NewClient};
 use woad_identity::consent::{Approval, Consent, Consents};
+use woad_identity::idm::{IdentityManager, IdentityManagers};
 use woad_identity::opaque::OpaqueToken;
 use woad_identity::password::{HashParams, PasswordHash, hash};
 use woad_identity::restore::{HeldEndDate, HeldEndDates};
@@ -124,6 +125,18 @@ impl TestRealm {
     pub fn hold_end_date(&self, key: &(RealmId, UserId, GroupId), end_ms: u64, meanwhile_ms: u64) {
         let held = HeldEndDate { end_ms, held_ms: NOW_MS, extended_ms: 0, inherited_ms: meanwhile_ms };
         self.commit(|tx| tx.put::<HeldEndDates>(key.clone(), held.clone()).unwrap().unwrap());
+    }
+
+    /// Assigns a user to the OpenID Connect provider `uni`, and replaces that provider's settings.
+    pub fn provide(&self, id: UserId, settings: &[(&str, &str)]) {
+        let settings = settings.iter().map(|(name, value)| ((*name).to_owned(), (*value).to_owned())).collect();
+        let source = IdentityManager { kind: "oidc".into(), settings, ..IdentityManager::default() };
+        let mut stored = self.seen(|seen| seen.user(id)).unwrap();
+        stored.row.managed = Some(Box::new(user::Managed { manager: "uni".into(), ..user::Managed::default() }));
+        self.commit(|tx| {
+            tx.put::<IdentityManagers>((vo(), "uni".parse().unwrap()), source.clone()).unwrap().unwrap();
+            tx.put::<user::Users>(stored.key.clone(), stored.row.clone()).unwrap().unwrap();
+        });
     }
 
     /// Suspends a person of `vo`, or lets them in again.

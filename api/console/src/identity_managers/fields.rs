@@ -48,6 +48,7 @@ const WORDS: &[&str] = &[
     "idm-set-keys-url",
     "idm-set-button",
     "idm-set-newcomers",
+    "idm-set-local-passwords",
     "idm-set-second-factor",
     "idm-set-introspection",
     "idm-set-vouches-for",
@@ -135,7 +136,7 @@ pub(super) fn fold(one: &Setting) -> &'static str {
     let of_people = SETTINGS.iter().skip_while(|other| **other != setting::ID_FROM).any(|other| *other == one);
     if one.name.contains("group") || [setting::NESTING, setting::STRICT_NAMES].contains(&one) {
         "idm-its-groups"
-    } else if of_people || one == setting::NEWCOMERS {
+    } else if of_people || [setting::NEWCOMERS, setting::LOCAL_PASSWORDS].contains(&one) {
         "idm-its-people"
     } else {
         "idm-connection"

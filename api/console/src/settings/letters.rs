@@ -7,6 +7,7 @@ use woad_frame::text::Lang;
 pub(super) fn name(lang: Lang, letter: Letter) -> String {
     lang.text(match letter {
         Letter::ForgottenPassword => "settings-letter-forgotten-password",
+        Letter::ExternalSignIn => "settings-letter-external-sign-in",
         Letter::PasswordChanged => "settings-letter-password-changed",
         Letter::FactorConfirm => "settings-letter-factor-confirm",
         Letter::FactorsChanged => "settings-letter-factors-changed",

@@ -83,6 +83,12 @@ const LINK: &str = "https://iam.example.org/link/4fT0XqvqL0Yk3cXn1x0m5kB2mV8rQw7
 letters! {
     /// Somebody asked for a new password on the sign-in page.
     ForgottenPassword "forgotten-password" { "user": "mira", "link": LINK, "minutes": 60 },
+    /// A new password was requested for a user who signs in at an identity provider and may have no local one.
+    ExternalSignIn "external-sign-in" {
+        "user": "mira",
+        "provider": "Example University",
+        "link": "https://iam.example.org/login",
+    },
     /// A password was set or changed.
     PasswordChanged "password-changed" { "user": "mira", "link": "https://iam.example.org/forgotten" },
     /// Somebody has to add their first second factor, and opens this link before.

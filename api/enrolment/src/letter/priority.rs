@@ -11,6 +11,7 @@ impl Letter {
         match self {
             // One request causes one of these. The last two tell administrators that something has stopped, and are rare.
             Self::ForgottenPassword
+            | Self::ExternalSignIn
             | Self::FactorConfirm
             | Self::AddressConfirm
             | Self::AddressChanged

@@ -127,6 +127,7 @@ idm-set-token-url = Token-Endpunkt
 idm-set-userinfo-url = Userinfo-Endpunkt
 idm-set-keys-url = Adresse der Schlüssel
 idm-set-button = Knopf auf der Anmeldeseite
+idm-set-local-passwords = Lokale Passwörter erlauben
 idm-set-newcomers = Neue Personen
 idm-set-second-factor = Werte von acr oder amr für einen zweiten Faktor
 idm-set-introspection = Introspektion fragt dort nach dessen Tokens

@@ -181,6 +181,7 @@ person-role-manager = Leitung von { $group }
 person-role-by = durch die Gruppe { $group }
 person-withdraw-role = Entziehen: { $role }
 person-signing-in = Anmeldung
+person-password-forbidden = keines: Anmeldung über einen anderen Dienst
 person-password-none = noch keines
 person-mail-link = Link für ein neues senden
 person-show-link = Link zum Weitergeben zeigen

@@ -175,6 +175,7 @@ settings-voms = VOMS
 
 # Arten von E-Mails.
 settings-letter-forgotten-password = Neues Passwort
+settings-letter-external-sign-in = Das Konto hat hier kein Passwort
 settings-letter-password-changed = Das Passwort wurde geändert
 settings-letter-factor-confirm = Einrichten eines zweiten Faktors bestätigen
 settings-letter-factors-changed = Zweite Faktoren wurden geändert

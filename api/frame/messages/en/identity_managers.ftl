@@ -127,6 +127,7 @@ idm-set-token-url = Token endpoint
 idm-set-userinfo-url = Userinfo endpoint
 idm-set-keys-url = Address of its keys
 idm-set-button = Button on the sign-in page
+idm-set-local-passwords = Allow local passwords
 idm-set-newcomers = Somebody new
 idm-set-second-factor = Values of acr or amr that mean a second factor
 idm-set-introspection = Introspection asks it about its tokens

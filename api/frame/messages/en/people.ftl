@@ -181,6 +181,7 @@ person-role-manager = Manager of { $group }
 person-role-by = by the group { $group }
 person-withdraw-role = Withdraw: { $role }
 person-signing-in = Signing in
+person-password-forbidden = none: signs in through another service
 person-password-none = none yet
 person-mail-link = Mail a link for a new one
 person-show-link = Show a link to pass on

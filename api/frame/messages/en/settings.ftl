@@ -175,6 +175,7 @@ settings-voms = VOMS
 
 # Kinds of mail.
 settings-letter-forgotten-password = New password
+settings-letter-external-sign-in = The account has no password here
 settings-letter-password-changed = The password was changed
 settings-letter-factor-confirm = Confirm adding a second factor
 settings-letter-factors-changed = Second factors were changed

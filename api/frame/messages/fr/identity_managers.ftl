@@ -127,6 +127,7 @@ idm-set-token-url = Point d’émission des jetons
 idm-set-userinfo-url = Point userinfo
 idm-set-keys-url = Adresse de ses clés
 idm-set-button = Bouton sur la page de connexion
+idm-set-local-passwords = Autoriser les mots de passe locaux
 idm-set-newcomers = Nouvelles personnes
 idm-set-second-factor = Valeurs d’acr ou d’amr valant second facteur
 idm-set-introspection = L’introspection l’interroge sur ses jetons

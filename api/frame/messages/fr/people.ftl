@@ -181,6 +181,7 @@ person-role-manager = Responsable du groupe { $group }
 person-role-by = par le groupe { $group }
 person-withdraw-role = Retirer : { $role }
 person-signing-in = Connexion
+person-password-forbidden = aucun : connexion par un autre service
 person-password-none = pas encore défini
 person-mail-link = Envoyer un lien pour en choisir un nouveau
 person-show-link = Afficher un lien à transmettre

@@ -175,6 +175,7 @@ settings-voms = VOMS
 
 # Kinds of mail.
 settings-letter-forgotten-password = Nouveau mot de passe
+settings-letter-external-sign-in = Le compte n’a pas de mot de passe ici
 settings-letter-password-changed = Le mot de passe a été modifié
 settings-letter-factor-confirm = Confirmer l’ajout d’un second facteur
 settings-letter-factors-changed = Les seconds facteurs ont changé

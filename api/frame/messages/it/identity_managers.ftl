@@ -127,6 +127,7 @@ idm-set-token-url = Endpoint dei token
 idm-set-userinfo-url = Endpoint userinfo
 idm-set-keys-url = Indirizzo delle chiavi
 idm-set-button = Pulsante nella pagina di accesso
+idm-set-local-passwords = Consenti password locali
 idm-set-newcomers = Persone nuove
 idm-set-second-factor = Valori di acr o amr che valgono come secondo fattore
 idm-set-introspection = L’introspezione lo interroga sui suoi token

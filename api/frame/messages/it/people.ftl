@@ -178,6 +178,7 @@ person-role-manager = Responsabile di { $group }
 person-role-by = dal gruppo { $group }
 person-withdraw-role = Revoca: { $role }
 person-signing-in = Accesso
+person-password-forbidden = nessuna: accesso tramite un altro servizio
 person-password-none = non ancora impostata
 person-mail-link = Invia per e-mail un link per sceglierne una nuova
 person-show-link = Mostra un link da consegnare

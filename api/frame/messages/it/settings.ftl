@@ -175,6 +175,7 @@ settings-voms = VOMS
 
 # Kinds of mail.
 settings-letter-forgotten-password = Nuova password
+settings-letter-external-sign-in = L’account non ha una password qui
 settings-letter-password-changed = La password è stata cambiata
 settings-letter-factor-confirm = Conferma dell’aggiunta di un secondo fattore
 settings-letter-factors-changed = I secondi fattori sono cambiati

@@ -133,6 +133,8 @@ settings! {
     BUTTON "button" PROVIDER Switch, "true";
     /// What becomes of somebody unknown: an account, an application for one, or a refusal.
     NEWCOMERS "newcomers" PROVIDER Choice(&["create", "register", "refuse"]), "register";
+    /// Whether its users may get a first local password, which signs them in without this provider's checks.
+    LOCAL_PASSWORDS "local_passwords" PROVIDER Switch, "false";
     /// Values of acr or amr, or SAML's classes of context, by which it says that it has checked a second factor; empty: that counts for nothing.
     SECOND_FACTOR "second_factor" ASSERTING Words, "";
     /// Whether introspection asks it about its own tokens.

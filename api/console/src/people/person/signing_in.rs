@@ -42,13 +42,16 @@ pub(super) fn identities(visitor: &Visitor, view: &View<'_>, person: &Stored<Use
     let seen = visitor.see(view, Right::ReadPerson(id))?;
     let (changes, links) = (may(visitor, view, Right::ChangePerson(id))?, may(visitor, view, Right::ChangeLinks(id))?);
     let has_password = seen.has_password(id)?;
+    let is_forbidden = woad_identity::password::forbidden_by(view, person)?.is_some();
+    let changes = changes && !is_forbidden;
+    let no_password = if is_forbidden { "person-password-forbidden" } else { "person-password-none" };
     let is_mailed = forgotten_password::is_offered(&visitor.visit.call.realm.row) && row.primary_email().is_some();
     let link = |step: Step, key: &str| Button::step(lang.text(key), id, step, &[]);
     let mailed = (changes && is_mailed).then(|| link(Step::MailLink, "person-mail-link"));
     let shown = changes.then(|| link(Step::ShowLink, "person-show-link"));
     let mut lines = vec![Line {
         what: lang.text("account-password"),
-        details: if has_password { Vec::new() } else { vec![lang.text("person-password-none")] },
+        details: if has_password { Vec::new() } else { vec![lang.text(no_password)] },
         buttons: mailed.into_iter().chain(shown).collect(),
         ..Line::default()
     }];

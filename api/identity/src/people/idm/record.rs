@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use raft_store_core::{Level, Set, SetId, Table, TableId, Through};
+use woad_fields::idm::{Kind, LOCAL_PASSWORDS, NAME};
 
 use crate::ids::{ManagerId, RealmId};
 use crate::tables;
@@ -34,6 +35,21 @@ pub struct IdentityManager {
     /// Whether its keys open its SCIM address.
     #[prost(bool, tag = "8")]
     pub takes_scim: bool,
+}
+
+impl IdentityManager {
+    /// Whether its users sign in there, and no administrator has allowed them local passwords.
+    #[must_use]
+    pub fn forbids_local_passwords(&self) -> bool {
+        Kind::ALL.iter().any(|kind| kind.is_provider() && kind.name() == self.kind)
+            && self.settings.get(LOCAL_PASSWORDS.name).is_none_or(|value| value != "true")
+    }
+
+    /// The name that users see, if it is not the id.
+    #[must_use]
+    pub fn display_name(&self) -> Option<&str> {
+        self.settings.get(NAME.name).map(String::as_str).filter(|name| !name.is_empty())
+    }
 }
 
 /// Identity managers by realm and id.

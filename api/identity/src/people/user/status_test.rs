@@ -129,7 +129,7 @@ fn a_password_ends_what_was_issued_and_is_sealed() {
     let none = world.decided(|tx| password::remove(tx, &vo(), uid(1), &root()));
     assert_eq!(none, Err(password::NoPassword::None));
     let nobody = world.decided(|tx| password::set(tx, &vo(), uid(9), &hash, &root()));
-    assert_eq!(nobody, Err(password::NoSuchUser));
+    assert_eq!(nobody, Err(password::SetPasswordError::NoSuchUser));
     let events = serde_json::to_string(&world.events()).unwrap();
     assert!(!events.contains("argon2") && !events.contains("tea-pot"));
 }

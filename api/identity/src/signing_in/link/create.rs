@@ -11,6 +11,7 @@ use crate::domain_error::{Class, Refusal};
 use crate::ids::{RealmId, UserId};
 use crate::obstacle::{self, Way};
 use crate::opaque::TokenHash;
+use crate::password::{self, LocalPasswordError};
 use crate::text::mailbox;
 use crate::{Decided, refuse, user};
 
@@ -26,6 +27,9 @@ pub enum CreateLinkError {
     /// The user is not active, so that no link would work.
     #[error("the user is not active")]
     Inactive,
+    /// The user's identity source allows no local password.
+    #[error(transparent)]
+    Forbidden(#[from] LocalPasswordError),
     /// The lifetime is too long or too short.
     #[error("a link lives between one second and one hour, that to a new account seven days")]
     Lifetime,
@@ -39,6 +43,7 @@ impl Refusal for CreateLinkError {
         match self {
             Self::NoSuchUser => (Class::NotFound, "no-such-user"),
             Self::Inactive => (Class::Conflict, "inactive"),
+            Self::Forbidden(error) => error.kind(),
             Self::Lifetime => (Class::Invalid, "invalid-lifetime"),
             Self::Exists => (Class::Taken, "exists"),
         }
@@ -72,6 +77,9 @@ pub fn create(
     let Some(person) = user::get(tx, realm, user)? else { return refuse(CreateLinkError::NoSuchUser) };
     if obstacle::between(tx, &person, Way::OneTimeLink)?.is_some() {
         return refuse(CreateLinkError::Inactive);
+    }
+    if password::forbidden_by(tx, &person)?.is_some() {
+        return refuse(LocalPasswordError.into());
     }
     let expires = tx.now().plus_ms(u64::try_from(lifetime.as_millis()).unwrap_or(u64::MAX));
     let row = OneTimeLink {

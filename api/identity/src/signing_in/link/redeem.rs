@@ -46,7 +46,7 @@ pub fn look(read: &impl Read, realm: &RealmId, hash: &TokenHash) -> Result<Resul
         return Ok(Err(NoLink));
     }
     let Some(user) = user::get(read, realm, id)? else { return Ok(Err(NoLink)) };
-    if obstacle::between(read, &user, Way::OneTimeLink)?.is_some() {
+    if obstacle::between(read, &user, Way::OneTimeLink)?.is_some() || password::forbidden_by(read, &user)?.is_some() {
         return Ok(Err(NoLink));
     }
     if !row.proves.is_empty() && !user.row.emails.iter().any(|email| mailbox::digest(&email.value) == row.proves) {

@@ -3,6 +3,7 @@
 use raft_store_core::{Abort, Level, Read, Tx, TxDecision};
 use serde_json::{Value, json};
 
+use super::first::{LocalPasswordError, forbidden_by};
 use super::hash::PasswordHash;
 use super::record::{Passwords, put, write};
 use crate::access::{self, Allowed, Caller, Right};
@@ -11,32 +12,25 @@ use crate::ids::{RealmId, UserId};
 use crate::user;
 use crate::{Decided, refuse};
 
-/// There is no such user.
+/// Why a password was not set.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("no such user")]
-pub struct NoSuchUser;
-
-impl Refusal for NoSuchUser {
-    fn kind(&self) -> (Class, &'static str) {
-        (Class::NotFound, "no-such-user")
-    }
-}
-
-/// Why there is no temporary password.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NotTemporary {
+pub enum SetPasswordError {
     /// There is no such user.
     #[error("no such user")]
     NoSuchUser,
-    /// Nodes of the release before would let people in with it.
+    /// The user's identity source allows no local password.
+    #[error(transparent)]
+    Forbidden(#[from] LocalPasswordError),
+    /// Nodes of 0.2 would accept a temporary password like any other.
     #[error("passwords can be temporary once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]
     TooEarly,
 }
 
-impl Refusal for NotTemporary {
+impl Refusal for SetPasswordError {
     fn kind(&self) -> (Class, &'static str) {
         match self {
-            Self::NoSuchUser => NoSuchUser.kind(),
+            Self::NoSuchUser => (Class::NotFound, "no-such-user"),
+            Self::Forbidden(error) => error.kind(),
             Self::TooEarly => (Class::Conflict, "upgrade-not-finalised"),
         }
     }
@@ -62,21 +56,27 @@ impl Refusal for NoPassword {
     }
 }
 
+/// Checks that the user exists and may have a password.
+fn check_user(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Result<(), SetPasswordError>, Abort> {
+    let Some(user) = user::get(read, realm, user)? else { return Ok(Err(SetPasswordError::NoSuchUser)) };
+    Ok(if forbidden_by(read, &user)?.is_some() { Err(LocalPasswordError.into()) } else { Ok(()) })
+}
+
 /// Sets a user's password. Ends all the user's sessions, refresh families and tokens, on every replica once this is
 /// committed. People change their own with [`signin::change_password`](crate::signin::change_password).
 ///
 /// # Errors
-/// Inner: no such user.
+/// Inner: see [`SetPasswordError`].
 pub fn set(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     user: UserId,
     hash: &PasswordHash,
     caller: &Caller,
-) -> Decided<(), NoSuchUser> {
+) -> Decided<(), SetPasswordError> {
     let allowed = access::may(tx, realm, caller, Right::ChangePerson(user))?;
-    if user::get(tx, realm, user)?.is_none() {
-        return refuse(NoSuchUser);
+    if let Err(error) = check_user(tx, realm, user)? {
+        return refuse(error);
     }
     change(tx, realm, user, hash, &allowed)?;
     Ok(TxDecision::Commit(Ok(())))
@@ -85,20 +85,20 @@ pub fn set(
 /// As [`set`], with a password that only lets its user choose another one, at the sign-in.
 ///
 /// # Errors
-/// Inner: see [`NotTemporary`].
+/// Inner: see [`SetPasswordError`].
 pub fn set_temporary(
     tx: &mut Tx<'_>,
     realm: &RealmId,
     user: UserId,
     hash: &PasswordHash,
     caller: &Caller,
-) -> Decided<(), NotTemporary> {
+) -> Decided<(), SetPasswordError> {
     let allowed = access::may(tx, realm, caller, Right::ChangePerson(user))?;
     if tx.level() < Level::PEOPLE {
-        return refuse(NotTemporary::TooEarly);
+        return refuse(SetPasswordError::TooEarly);
     }
-    if user::get(tx, realm, user)?.is_none() {
-        return refuse(NotTemporary::NoSuchUser);
+    if let Err(error) = check_user(tx, realm, user)? {
+        return refuse(error);
     }
     let now = tx.now().0;
     write(tx, realm, user, hash, (now, true))?;

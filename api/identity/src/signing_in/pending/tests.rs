@@ -8,7 +8,7 @@ use super::*;
 use crate::grant::{GrantDead, GrantRefused};
 use crate::obstacle::{Obstacle, Stopped};
 use crate::opaque::TokenHash;
-use crate::password::{self, HashParams, NotTemporary, PasswordHash};
+use crate::password::{self, HashParams, PasswordHash, SetPasswordError};
 use crate::realm::{self, ProfileField, RealmNotBefore, RealmPatch, SettingsPatch};
 use crate::session::testing::set_active;
 use crate::session::{self, Amr, Evidence, SessionSeed};
@@ -128,8 +128,8 @@ fn nodes_of_the_release_before_never_see_a_temporary_password() {
     let second = Position { level: Level(2), ..Position::default() };
     world.store.kv().write(Batch { writes: vec![second.write()] }).unwrap();
     let set = world.decided(|tx| password::set_temporary(tx, &vo(), ANNA, &right_hash(), &root()));
-    assert_eq!(set, Err(NotTemporary::TooEarly));
-    assert!(NotTemporary::TooEarly.to_string().ends_with("run `woadctl upgrade finalise`"));
+    assert_eq!(set, Err(SetPasswordError::TooEarly));
+    assert!(SetPasswordError::TooEarly.to_string().ends_with("run `woadctl upgrade finalise`"));
 }
 
 #[test]
