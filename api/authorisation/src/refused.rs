@@ -88,6 +88,11 @@ pub enum Refused {
     /// The campaign does not wait for approval.
     #[error("the campaign is not held, so there is nothing to approve")]
     ReviewNotHeld,
+    /// The grant would extend the caller's own roles.
+    #[error(
+        "you cannot extend your own role, or take one that outlasts your time as administrator: ask another administrator"
+    )]
+    OwnRole,
     /// Somebody answers for themselves.
     #[error("nobody confirms their own access")]
     OwnAccess,
@@ -138,6 +143,7 @@ impl Refusal for Refused {
             Self::ReviewNotOpen => (Class::Conflict, "review-not-open"),
             Self::ReviewClosed => (Class::Conflict, "review-closed"),
             Self::ReviewNotHeld => (Class::Conflict, "review-not-held"),
+            Self::OwnRole => (Class::Conflict, "own-role"),
             Self::OwnAccess => (Class::Conflict, "own-access"),
             Self::Taken(..) => (Class::Taken, "exists"),
             Self::TooEarly => (Class::Conflict, "upgrade-not-finalised"),

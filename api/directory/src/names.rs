@@ -39,6 +39,9 @@ pub(crate) fn free(
         let mut holders =
             if name.contains('@') { domain::user::by_email(read, &source.realm, &name)? } else { Vec::new() };
         holders.extend(domain::user::by_name(read, &source.realm, &name)?);
+        if let Ok(id) = UserId::parse(&name) {
+            holders.extend(domain::user::get(read, &source.realm, id)?);
+        }
         if holders.iter().all(|holder| Some(holder.key.1) == own) {
             return Ok(Some(name));
         }

@@ -143,6 +143,12 @@ pub fn entrusted(caller: &Caller) -> Caller {
     caller.entrusted()
 }
 
+/// The user who issued an invitation, for checking whether they could still issue it.
+#[must_use]
+pub fn inviter(realm: &RealmId, id: crate::UserId) -> Caller {
+    Caller::inviter(realm, id)
+}
+
 /// An identity manager, with every right, in what it was asked during this caller's request or job. The audit log names it.
 #[must_use]
 pub fn as_manager(caller: &Caller, manager: &ManagerId) -> Caller {

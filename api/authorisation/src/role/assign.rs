@@ -6,9 +6,10 @@ use raft_store_core::{Read, Tx};
 use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::json;
-use woad_identity::access::{Allowed, Right};
+use woad_identity::access::{self, Allowed, Right};
 use woad_identity::app_role::{Assignment, AssignmentKey, Assignments, Catalogues, Proposal, Proposals, RoleName};
 use woad_identity::group::Span;
+use woad_identity::restore::AnyRole;
 use woad_identity::role::Holder;
 use woad_identity::{Caller, RealmId, UserId, domain};
 
@@ -109,6 +110,9 @@ pub fn grant(
         return Refused::ApprovalByGroup.stop();
     }
     if !definition.needs_approval || find::has(tx, realm, caller, Right::Operate)? {
+        if access::extends_own_role(tx, realm, caller, (&AnyRole::Application(role.clone()), holder), span.ends_ms)? {
+            return Refused::OwnRole.stop();
+        }
         assign(tx, at, (born, span), None, &allowed)?;
         return Ok(Granted::Given);
     }

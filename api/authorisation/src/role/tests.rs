@@ -145,3 +145,25 @@ fn a_role_that_needs_approval_takes_two_administrators_by_every_way() {
     world.pass(Duration::from_secs(8 * 86_400));
     refused(agree(BEN, &root()), "no-such-proposal");
 }
+
+#[test]
+fn an_administrator_cannot_extend_their_own_application_role() {
+    let world = World::new();
+    world.define("wiki/editor", &[]);
+    let grant_until = |hours, by: &str| {
+        let (role, caller) = (testing::named("wiki/editor"), world.caller(by));
+        world.run(|tx| grant(tx, &vo(), (&role, Person(ADA)), Span { starts_ms: 0, ends_ms: hour(hours) }, &caller))
+    };
+    grant_until(2, "olaf").unwrap();
+    refused(grant_until(3, "ada"), "own-role");
+    grant_until(1, "ada").unwrap();
+}
+
+#[test]
+fn only_an_operator_deletes_a_client_whose_roles_need_approval() {
+    let world = World::new();
+    world.define_as("wiki/admin", &[], true, &root()).unwrap();
+    let delete = |by| world.run(|tx| woad_identity::client::delete(tx, &vo(), &"wiki".parse().unwrap(), &by).step());
+    refused(delete(world.caller("ada")), DENIED);
+    delete(root()).unwrap();
+}

@@ -137,6 +137,7 @@ fn refusal(lang: Lang, error: RoleError, name: &str) -> String {
         | RoleError::TooManyOfGroups
         | RoleError::TooManyOverGroup
         | RoleError::Manager(_) => lang.text("group-page-manager-many"),
+        RoleError::OwnRole => lang.text("refused-own-role"),
         RoleError::TooEarly => lang.text("groups-too-early"),
         RoleError::ForEver => lang.with("group-page-manager-is", "name", name),
         RoleError::NotHeld | RoleError::ByGroup(_) => lang.with("group-page-manager-is-not", "name", name),

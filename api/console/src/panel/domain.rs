@@ -42,6 +42,7 @@ pub(crate) fn words(lang: Lang, refused: &DomainError) -> String {
         "no-such-identity-manager" => "refused-no-manager",
         "invalid-role" => "app-roles-name-hint",
         "needs-second-person" => "refused-two-people",
+        "own-role" => "refused-own-role",
         "own-access" => "refused-own-access",
         "review-closed" => "refused-review-closed",
         "review-not-held" => "refused-review-not-held",

@@ -40,6 +40,7 @@ pub fn allow(
     if user::get(tx, &realm.key, claimant)?.is_none() {
         return gone();
     }
+    woad_identity::group::may_add_member(tx, &realm.key, claimant, &found.row.groups()?, caller)?;
     fulfil(tx, &found, claimant, caller)?;
     tell_claimant(tx, realm, &found, claimant, random)?;
     domain::record(tx, &allowed, "invitation.allow", &id.to_string(), json!({ "user": claimant.to_string() }))?;

@@ -12,7 +12,7 @@ pub(super) fn fulfil(
     person: UserId,
     caller: &Caller,
 ) -> Result<(), Abort> {
-    // Whoever invited could let people in there, and so into the groups above.
+    // The callers have checked the permissions of the inviter or approver.
     let by = domain::entrusted(caller);
     for id in invitation.row.groups()? {
         let _ = group::add_member(tx, &invitation.key.0, person, id, None, Provenance::Administrator, &by)?;

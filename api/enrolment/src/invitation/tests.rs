@@ -221,3 +221,18 @@ fn an_invitation_verifies_only_the_mailbox_that_it_was_sent_to() {
     let registered = scene.decided(|tx| register(tx, &realm, &invitation.token.hash(), &new, ids, &fresh, &stranger));
     assert_eq!(registered, Registered::Applied);
 }
+
+#[test]
+fn the_manager_of_a_subgroup_cannot_invite_a_member_into_its_parent() {
+    let scene = scene();
+    scene.set(SettingsPatch { registration_groups: Some("cms/prod".into()), ..SettingsPatch::default() });
+    let (stored, fresh) = scene.invite(&scene.by(PETRA), "mira@example.org", &[PROD]).unwrap().unwrap();
+    assert_eq!(scene.accept(&fresh, MIRA), Ok(Accepted::Asked));
+    let approve = |by| {
+        let (realm, random, caller) = (scene.realm_row(), scene.random(), scene.by(by));
+        scene.memory.run(|tx| allow(tx, &realm, stored.key.1, random, &caller))
+    };
+    assert!(matches!(approve(PETRA), Err(StoreError::Denied(_))));
+    assert_eq!(approve(MAX), Ok(Ok(())));
+    assert_eq!(scene.groups(MIRA), ["cms", "cms/prod"]);
+}

@@ -82,6 +82,7 @@ pub fn offer(
     if people::get(tx, &realm.key, member)?.is_none() {
         return refuse(MergeError::NoSuchUser);
     }
+    group::may_add_member(tx, &realm.key, member, &found.row.groups()?, caller)?;
     let row = RegistrationRequest { member: member.0.to_vec(), ..found.row };
     let row = match ask_to_merge(tx, realm, id, row, fresh)? {
         Ok(row) => row,

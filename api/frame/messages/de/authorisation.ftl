@@ -22,6 +22,7 @@ refused-no-client = Keine Anwendung hat diese Kennung.
 refused-no-role = Eine hier genannte Rolle gibt es nicht.
 refused-no-manager = Keine Identitätsverwaltung hat diese Kennung.
 refused-two-people = Ein anderer Administrator muss zustimmen: weder wer die Rolle vorgeschlagen hat, noch wer sie bekommt.
+refused-own-role = Das würde Ihren eigenen Zugriff verlängern. Bitten Sie jemand anderen aus der Administration.
 refused-own-access = Ihren eigenen Zugriff muss jemand anderes bestätigen.
 refused-review-closed = Diese Überprüfung ist schon beendet.
 refused-review-not-held = Diese Überprüfung wartet nicht auf Zustimmung.

@@ -22,6 +22,7 @@ refused-no-client = No application has this id.
 refused-no-role = A role that is named here does not exist.
 refused-no-manager = No identity manager has this id.
 refused-two-people = Another administrator has to approve: neither who proposed the role, nor who gets it.
+refused-own-role = This would extend your own access. Ask another administrator.
 refused-own-access = Somebody else has to confirm your own access.
 refused-review-closed = This review has already ended.
 refused-review-not-held = This review is not waiting for approval.

@@ -22,6 +22,7 @@ refused-no-client = Aucune application n’a cet identifiant.
 refused-no-role = Un rôle nommé ici n’existe pas.
 refused-no-manager = Aucun gestionnaire d’identités n’a cet identifiant.
 refused-two-people = Un autre administrateur doit approuver : ni celui qui a proposé le rôle, ni celui qui le reçoit.
+refused-own-role = Cela prolongerait votre propre accès. Demandez à un autre administrateur.
 refused-own-access = Quelqu’un d’autre doit confirmer votre propre accès.
 refused-review-closed = Cette revue est déjà terminée.
 refused-review-not-held = Cette revue n’attend pas d’approbation.

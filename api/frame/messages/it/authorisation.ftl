@@ -22,6 +22,7 @@ refused-no-client = Nessuna applicazione ha questo identificativo.
 refused-no-role = Un ruolo indicato qui non esiste.
 refused-no-manager = Nessun gestore di identità ha questo identificativo.
 refused-two-people = Deve approvare un altro amministratore: né chi ha proposto il ruolo, né chi lo riceve.
+refused-own-role = Questo prolungherebbe il Suo accesso. Si rivolga a un altro amministratore.
 refused-own-access = Il tuo accesso deve confermarlo qualcun altro.
 refused-review-closed = Questa revisione è già terminata.
 refused-review-not-held = Questa revisione non è in attesa di approvazione.

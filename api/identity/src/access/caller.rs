@@ -41,6 +41,8 @@ pub(super) enum Shown {
     Token(RealmId, Arc<VerifiedToken>),
     /// A key of an identity manager's SCIM address.
     ScimKey(RealmId, TokenHash),
+    /// The user who issued an invitation, with the rights that their session would have now.
+    Inviter(RealmId),
     /// None, or one that only a single function accepts: a client secret, a code, a one-time link.
     Nothing,
 }
@@ -117,6 +119,11 @@ impl Caller {
         Self::new(Who::Manager(manager.clone()), Shown::ScimKey(realm.clone(), key), address, request_id)
     }
 
+    /// The user who issued an invitation that is being used. Only for checks: they are not present.
+    pub(crate) fn inviter(realm: &RealmId, id: UserId) -> Self {
+        Self::new(Who::User(id.to_string()), Shown::Inviter(realm.clone()), None, "")
+    }
+
     /// The identity manager that acts.
     #[must_use]
     pub const fn manager(&self) -> Option<&ManagerId> {
@@ -165,7 +172,7 @@ impl Caller {
     #[must_use]
     pub fn person(&self) -> Option<UserId> {
         match (&self.who, &self.shown) {
-            (Who::User(id), Shown::Session(..) | Shown::Token(..)) => UserId::parse(id).ok(),
+            (Who::User(id), Shown::Session(..) | Shown::Token(..) | Shown::Inviter(_)) => UserId::parse(id).ok(),
             _ => None,
         }
     }
@@ -174,7 +181,7 @@ impl Caller {
     pub(crate) const fn browser(&self) -> Option<&TokenHash> {
         match &self.shown {
             Shown::Session(_, hash) => Some(hash),
-            Shown::Operator | Shown::Token(..) | Shown::ScimKey(..) | Shown::Nothing => None,
+            Shown::Operator | Shown::Token(..) | Shown::ScimKey(..) | Shown::Inviter(_) | Shown::Nothing => None,
         }
     }
 

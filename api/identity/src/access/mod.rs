@@ -22,6 +22,8 @@
 //! Some operations need no right, only a secret: a password, a code, a refresh token, or a one-time link.
 
 mod caller;
+mod clients;
+mod own_roles;
 mod part;
 mod range;
 mod rank;
@@ -30,7 +32,10 @@ mod role;
 mod seen;
 mod several;
 mod standing;
+mod user_summary;
 
+#[cfg(test)]
+mod escalation_test;
 #[cfg(test)]
 mod roles_test;
 #[cfg(test)]
@@ -42,9 +47,12 @@ use raft_store_core::{Abort, Chain, Denied, Read, Tx};
 use serde_json::Value;
 
 pub use caller::{Caller, Who};
+pub(crate) use clients::{may_add_grants, may_delete_roles_of};
+pub use own_roles::extends_own_role;
+pub(crate) use own_roles::{CurrentRoles, may_grant_permanently};
 pub use part::Part;
 pub use rank::manages_client;
-pub(crate) use rank::{Whose, at_least, may_manage};
+pub(crate) use rank::{Whose, at_least, may_manage, may_rename_group};
 pub use right::Right;
 pub use seen::Seen;
 pub use several::which;
@@ -68,6 +76,11 @@ pub struct Allowed<'a> {
 /// # Errors
 /// [`Abort::denied`] when the caller may not.
 pub fn may<'a>(read: &impl Read, realm: &'a RealmId, caller: &'a Caller, right: Right) -> Result<Allowed<'a>, Abort> {
+    require(read, realm, caller, right).map(|_| Allowed { realm, caller })
+}
+
+/// As [`may`], and returns the caller's standing.
+fn require(read: &impl Read, realm: &RealmId, caller: &Caller, right: Right) -> Result<Standing, Abort> {
     let standing = Standing::of(read, realm, caller)?;
     if !standing.has(read, realm, right)? {
         return Err(Abort::denied(Denied::Needs(right.needed(caller.person()))));
@@ -76,7 +89,7 @@ pub fn may<'a>(read: &impl Read, realm: &'a RealmId, caller: &'a Caller, right: 
         Some(person) if !standing.is_at_least(read, realm, Whose::Person(person))? => {
             Err(Abort::denied(Denied::Outranked))
         }
-        _ => Ok(Allowed { realm, caller }),
+        _ => Ok(standing),
     }
 }
 
@@ -91,8 +104,9 @@ pub const fn shows_statistics(realm: &Realm) -> bool {
 /// # Errors
 /// As [`may`].
 pub fn see<'a, R: Read>(read: &'a R, realm: &'a RealmId, caller: &Caller, right: Right) -> Result<Seen<'a, R>, Abort> {
-    may(read, realm, caller, right)?;
-    Ok(Seen::new(read, realm).by(caller))
+    let standing = require(read, realm, caller, right)?;
+    let manager = standing.reads_as_group_manager(read, realm, right)?;
+    Ok(Seen::new(read, realm).by(caller).for_group_manager(manager))
 }
 
 impl<'a> Allowed<'a> {

@@ -15,6 +15,9 @@ use crate::ids::{ClientId, GroupId, RealmId, UserId};
 use crate::role::{self, Role};
 use crate::user;
 
+/// Groups that [`may_rename_group`] checks: each takes up to three of the 1024 guards of a transaction.
+const MAX_RENAMED_GROUPS: usize = 200;
+
 /// Whose rights a change could lend to its author, or to somebody of the author's choice.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Whose<'a> {
@@ -37,6 +40,23 @@ pub(crate) fn at_least(read: &impl Read, realm: &RealmId, caller: &Caller, whose
         return Ok(());
     }
     Err(Abort::denied(Denied::Outranked))
+}
+
+/// Checks that a caller has at least the rights of a group and of all groups below it, whose full names change with its name.
+/// Only an administrator renames a subtree that is too large to check.
+pub(crate) fn may_rename_group(read: &impl Read, realm: &RealmId, caller: &Caller, id: GroupId) -> Result<(), Abort> {
+    if Standing::of(read, realm, caller)?.covers(read, realm, &[Role::Administrator])? {
+        return Ok(());
+    }
+    let (mut subtree, mut unvisited) = (Vec::new(), vec![id]);
+    while let Some(group) = unvisited.pop() {
+        if subtree.len() > MAX_RENAMED_GROUPS {
+            return Err(Abort::denied(Denied::Outranked));
+        }
+        subtree.push(group);
+        unvisited.extend(group::subgroups(read, realm, Some(group))?.into_iter().map(|below| below.key.1));
+    }
+    at_least(read, realm, caller, Whose::Groups(&subtree))
 }
 
 /// Checks that a caller may manage a client: that they manage clients, and have at least the rights of this one. One that does

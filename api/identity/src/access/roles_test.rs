@@ -21,13 +21,13 @@ use crate::user::{
     PublicKey, UserPatch,
 };
 
-const BEN: UserId = uid(2);
-const ADA: UserId = uid(3);
+pub(super) const BEN: UserId = uid(2);
+pub(super) const ADA: UserId = uid(3);
 const ROBIN: UserId = uid(4);
-const PIA: UserId = uid(5);
-const CLEO: UserId = uid(6);
+pub(super) const PIA: UserId = uid(5);
+pub(super) const CLEO: UserId = uid(6);
 const AUDREY: UserId = uid(7);
-const MAX: UserId = uid(8);
+pub(super) const MAX: UserId = uid(8);
 /// An auditor, because she is in [`STAFF`].
 const GRETA: UserId = uid(9);
 /// Will be in [`STAFF`] from tomorrow on.
@@ -38,11 +38,11 @@ const OWEN: UserId = uid(11);
 const PAUL: UserId = uid(12);
 
 /// Max manages it.
-const OURS: GroupId = gid(4);
-const BELOW: GroupId = gid(5);
-const THEIRS: GroupId = gid(6);
+pub(super) const OURS: GroupId = gid(4);
+pub(super) const BELOW: GroupId = gid(5);
+pub(super) const THEIRS: GroupId = gid(6);
 /// Everybody in it is an auditor.
-const STAFF: GroupId = gid(7);
+pub(super) const STAFF: GroupId = gid(7);
 /// Below that.
 const TRAINEES: GroupId = gid(8);
 
@@ -91,18 +91,18 @@ fn hash() -> PasswordHash {
 }
 
 /// An attempt to do something as a caller.
-type Act<'a> = Box<dyn Fn(&mut Tx<'_>, &Caller) -> Result<(), NoStep> + 'a>;
+pub(super) type Act<'a> = Box<dyn Fn(&mut Tx<'_>, &Caller) -> Result<(), NoStep> + 'a>;
 
 fn password_of(person: UserId) -> Act<'static> {
     Box::new(move |tx, by| password::set(tx, &vo(), person, &hash(), by).step())
 }
 
-fn joins(person: UserId, group: GroupId) -> Act<'static> {
+pub(super) fn joins(person: UserId, group: GroupId) -> Act<'static> {
     let by = Provenance::Administrator;
     Box::new(move |tx, caller| group::add_member(tx, &vo(), person, group, None, by, caller).step().map(drop))
 }
 
-fn update(scene: &Scene, person: UserId, patch: UserPatch) -> Act<'_> {
+pub(super) fn update(scene: &Scene, person: UserId, patch: UserPatch) -> Act<'_> {
     let (realm, by) = (scene.realm(), Provenance::Administrator);
     Box::new(move |tx, caller| user::update(tx, &realm, person, &patch, None, by, caller).step().map(drop))
 }
@@ -112,7 +112,7 @@ fn makes_group(parent: Option<GroupId>) -> Act<'static> {
     Box::new(move |tx, by| group::create(tx, &vo(), &new, by).step().map(drop))
 }
 
-fn moves(group: GroupId, parent: Option<GroupId>) -> Act<'static> {
+pub(super) fn moves(group: GroupId, parent: Option<GroupId>) -> Act<'static> {
     Box::new(move |tx, by| group::set_parent(tx, &vo(), group, parent, by).step().map(drop))
 }
 

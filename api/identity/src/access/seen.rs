@@ -4,6 +4,7 @@ use raft_store_core::{Abort, Chain, Read, Revision, Stored, Timestamp, View};
 
 use super::caller::Caller;
 use super::range::Range;
+use super::user_summary::summary;
 use crate::audit::{self, Found, Search};
 use crate::client::registration::{self, Registration};
 use crate::client::{self, Clients};
@@ -29,6 +30,8 @@ pub struct Seen<'a, R> {
     realm: &'a RealmId,
     /// Of an identity manager: the people and groups of others are not there.
     range: Option<Range>,
+    /// The caller, if they see only a summary of other users.
+    group_manager: Option<UserId>,
 }
 
 impl<R> Clone for Seen<'_, R> {
@@ -41,7 +44,7 @@ impl<R> Copy for Seen<'_, R> {}
 
 impl<'a, R> Seen<'a, R> {
     pub(crate) const fn new(read: &'a R, realm: &'a RealmId) -> Self {
-        Self { read, realm, range: None }
+        Self { read, realm, range: None, group_manager: None }
     }
 
     /// As much of it as this caller sees.
@@ -49,10 +52,19 @@ impl<'a, R> Seen<'a, R> {
         Self { range: Range::of(caller), ..self }
     }
 
+    /// Limits the records of all other users to their summary.
+    pub(super) const fn for_group_manager(self, group_manager: Option<UserId>) -> Self {
+        Self { group_manager, ..self }
+    }
+
     fn within(self, people: impl IntoIterator<Item = Stored<Users>>) -> impl Iterator<Item = Stored<Users>> {
-        let range = self.range;
-        people.into_iter().filter_map(move |person| match range {
+        let Self { range, group_manager, .. } = self;
+        people.into_iter().filter_map(move |mut person| match range {
             Some(range) => range.person(person),
+            None if group_manager.is_some_and(|manager| manager != person.key.1) => {
+                person.row = summary(person.row);
+                Some(person)
+            }
             None => Some(person),
         })
     }
@@ -73,7 +85,7 @@ impl<R: Read> Seen<'_, R> {
     pub fn user_by_name(self, name: &str) -> Result<Option<Stored<Users>>, Abort> {
         match self.range {
             Some(range) => range.by_name(self.read, self.realm, name),
-            None => user::by_name(self.read, self.realm, name),
+            None => Ok(self.within(user::by_name(self.read, self.realm, name)?).next()),
         }
     }
 
@@ -276,7 +288,9 @@ impl<R: Read> Seen<'_, R> {
 impl Seen<'_, View<'_>> {
     /// At most `limit` users by id, after `after`.
     pub fn users(self, after: Option<UserId>, limit: usize) -> Result<Vec<Stored<Users>>, Abort> {
-        let Some(range) = self.range else { return user::list(self.read, self.realm, after, limit) };
+        let Some(range) = self.range else {
+            return Ok(self.within(user::list(self.read, self.realm, after, limit)?).collect());
+        };
         Ok(self.within(user::managed::of_manager(self.read, self.realm, &range.manager()?, after, limit)?).collect())
     }
 

@@ -6,9 +6,10 @@ use super::caller::{Caller, Shown};
 use super::part::Part;
 use super::right::{Right, SELF_WRITE};
 use crate::ids::RealmId;
+use crate::obstacle::{self, Way};
 use crate::role::{self, Role};
 use crate::scope::ScopeList;
-use crate::user::Users;
+use crate::user::{self, Users};
 use crate::{group, idm, realm, session, token};
 
 pub(super) enum Standing {
@@ -53,7 +54,16 @@ impl Standing {
                 idm::valid_key(read, realm, caller.manager().ok_or_else(ended)?, hash)?.ok_or_else(ended)?;
                 Self::OfManager
             }
-            Shown::Session(..) | Shown::Token(..) | Shown::ScimKey(..) | Shown::Nothing => Self::None,
+            Shown::Inviter(of) if of == realm => {
+                let user = user::get(read, realm, caller.person().ok_or_else(ended)?)?.ok_or_else(ended)?;
+                if obstacle::between(read, &user, Way::Session)?.is_some() {
+                    return Err(ended());
+                }
+                Self::Session(Box::new(user))
+            }
+            Shown::Session(..) | Shown::Token(..) | Shown::ScimKey(..) | Shown::Inviter(_) | Shown::Nothing => {
+                Self::None
+            }
         })
     }
 

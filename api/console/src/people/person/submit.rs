@@ -50,6 +50,7 @@ fn refused(lang: Lang, error: &DomainError) -> String {
         "identity-taken" => "person-not-taken",
         "erased" => "person-not-erased",
         "last-administrator" => "person-not-last",
+        "own-role" => "refused-own-role",
         "held-for-ever" => "person-not-held",
         "upgrade-not-finalised" | "not-yet" => "person-not-yet",
         "inactive" => "person-not-active",

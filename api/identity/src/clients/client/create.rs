@@ -80,6 +80,7 @@ pub fn create(
     };
     let row = &created.client;
     access::at_least(tx, &realm.key, caller, Whose::Client(row))?;
+    access::may_add_grants(tx, &realm.key, caller, None, row)?;
     let changes = json!({"name": row.client_name, "scope": row.scope, "grant_types": new.fields.grant_types});
     allowed.record(tx, "client.create", new.id.as_str(), changes)?;
     Ok(TxDecision::Commit(Ok(created)))

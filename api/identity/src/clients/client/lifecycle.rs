@@ -93,6 +93,7 @@ pub fn update(
         return Ok(TxDecision::NoWrite(Ok(row)));
     }
     access::at_least(tx, &realm.key, caller, Whose::Client(&row))?;
+    access::may_add_grants(tx, &realm.key, caller, Some(&stored.row), &row)?;
     if patch.saml_metadata.is_some() {
         // Not for owners: assertions for another application's entity id would open that one.
         let _ = access::may(tx, &realm.key, caller, access::Right::ManageClients)?;
@@ -139,6 +140,7 @@ pub fn set_active(
 /// Inner: no such client.
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> Decided<(), NoSuchClient> {
     let allowed = access::may_manage(tx, realm, caller, id)?;
+    access::may_delete_roles_of(tx, realm, caller, id)?;
     if !drop_client(tx, realm, id)? {
         return refuse(NoSuchClient);
     }

@@ -57,6 +57,7 @@ pub fn add_manager(
     if tx.get::<GroupManagers>(&at)?.is_some() {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
+    access::may_grant_permanently(tx, realm, caller, (Role::Manager(group), user))?;
     if managers(tx, realm, group)?.len() >= MAX_MANAGERS {
         return refuse(ManagerError::TooMany);
     }

@@ -101,6 +101,29 @@ impl Joining {
         self.changes.first().map(|(group, _)| *group)
     }
 
+    /// The groups whose memberships change, each with the new end time.
+    pub(super) fn ends(&self) -> impl Iterator<Item = (GroupId, u64)> {
+        self.changes.iter().map(|(id, row)| (*id, row.ends_ms))
+    }
+
+    /// Checks that a caller who manages `group` may make the changes.
+    fn authorize(
+        &self,
+        tx: &Tx<'_>,
+        realm: &RealmId,
+        (user, group): (UserId, GroupId),
+        caller: &Caller,
+    ) -> Result<(), Abort> {
+        // A manager of a subgroup may not add anybody to the groups above it.
+        if let Some(topmost) = self.topmost().filter(|topmost| *topmost != group) {
+            access::may(tx, realm, caller, Right::ManageGroup(topmost))?;
+        }
+        let groups: Vec<GroupId> = self.changes.iter().map(|(group, _)| *group).chain([group]).collect();
+        access::at_least(tx, realm, caller, Whose::Groups(&groups))?;
+        let own_roles = access::CurrentRoles::of_caller_among(tx, realm, caller, [user])?;
+        own_roles.map_or(Ok(()), |roles| roles.check_memberships(tx, realm, self.ends()))
+    }
+
     /// How many memberships change.
     pub(super) const fn len(&self) -> usize {
         self.changes.len()
@@ -147,7 +170,7 @@ pub fn add_member(
     provenance: Provenance,
     caller: &Caller,
 ) -> Decided<Stored<Memberships>, MemberError> {
-    let mut allowed = access::may(tx, realm, caller, Right::ManageGroup(group))?;
+    let allowed = access::may(tx, realm, caller, Right::ManageGroup(group))?;
     if user::get(tx, realm, user)?.is_none() {
         return refuse(MemberError::NoSuchUser);
     }
@@ -171,13 +194,8 @@ pub fn add_member(
     let replaced = if confirms_end { restore::pending_held_date(tx, &at, ends_ms)? } else { None };
     let replaced = replaced.filter(|held| span.is_some_and(|span| span.ends_ms != held.row.extended_ms));
     let changed = joining.len() > 0 || replaced.is_some();
-    // A manager of a subgroup may not add anybody to the groups above it.
-    if let Some(topmost) = joining.topmost().filter(|topmost| *topmost != group) {
-        allowed = access::may(tx, realm, caller, Right::ManageGroup(topmost))?;
-    }
     if changed {
-        let groups: Vec<GroupId> = joining.changes.iter().map(|(group, _)| *group).chain([group]).collect();
-        access::at_least(tx, realm, caller, Whose::Groups(&groups))?;
+        joining.authorize(tx, realm, (user, group), caller)?;
         joining.write(tx, realm, user, group, &allowed)?;
     }
     if let Some(held) = replaced {
@@ -185,6 +203,31 @@ pub fn add_member(
     }
     let stored = tx.get::<Memberships>(&at)?.ok_or_else(|| Abort::corrupt("membership"))?;
     Ok(if changed { TxDecision::Commit(Ok(stored)) } else { TxDecision::NoWrite(Ok(stored)) })
+}
+
+/// Checks that a caller may add an existing user to these groups, as [`add_member`] does, without writing. For decisions that
+/// take effect later or in the user's own request. Groups that the user is in or cannot join are ignored.
+///
+/// # Errors
+/// When the caller may not, or storage fails.
+pub fn may_add_member(
+    tx: &Tx<'_>,
+    realm: &RealmId,
+    user: UserId,
+    groups: &[GroupId],
+    caller: &Caller,
+) -> Result<(), Abort> {
+    for group in groups.iter().copied() {
+        if tx.get::<Memberships>(&(realm.clone(), user, group))?.is_none()
+            && let Some(chain) = chain(tx, realm, group)?
+            && let Ok(joining) =
+                joining(tx, realm, user, &chain, Span::ALWAYS, Provenance::Administrator, |_| Ok(false))?
+        {
+            access::may(tx, realm, caller, Right::ManageGroup(group))?;
+            joining.authorize(tx, realm, (user, group), caller)?;
+        }
+    }
+    Ok(())
 }
 
 /// The writes that are needed when a user joins the first group of `chain` for `span`. `is_below` says whether another

@@ -33,7 +33,7 @@ pub(crate) use lookup::{
 };
 pub use manager::{MAX_MANAGERS, ManagerError, add_manager, remove_manager};
 pub(crate) use manages::{manages, manages_any};
-pub use member::{MAX_MEMBERSHIPS, MemberError, Span, add_member, remove_member};
+pub use member::{MAX_MEMBERSHIPS, MemberError, Span, add_member, may_add_member, remove_member};
 pub use name::{GroupName, InvalidGroup, MAX_DEPTH, MAX_FULL_NAME, MAX_LEAF};
 pub use parts::{remove_attribute, remove_label, set_attribute, set_label};
 pub(crate) use purge::{purge_managements, purge_memberships};

@@ -111,6 +111,7 @@ pub fn set_parent(
         above.iter().map(|group| group.key.1).chain([id]).chain(below.iter().copied()).collect();
     access::at_least(tx, realm, caller, Whose::Groups(&concerned))?;
     let Some(members) = members(tx, realm, id)? else { return refuse(MoveGroupError::TooManyMembers) };
+    let own_roles = access::CurrentRoles::of_caller_among(tx, realm, caller, members.iter().map(|(user, _)| *user))?;
     let mut row = stored.row.clone();
     row.parent = parent.map(|parent| parent.0.to_vec()).unwrap_or_default();
     row.modified_ms = tx.now().0;
@@ -128,6 +129,9 @@ pub fn set_parent(
     match joinings(tx, realm, &above, &below, members)? {
         Ok(joinings) => {
             for (user, joining) in joinings {
+                if let Some(roles) = own_roles.as_ref().filter(|_| caller.person() == Some(user)) {
+                    roles.check_memberships(tx, realm, joining.ends())?;
+                }
                 joining.write(tx, realm, user, id, &allowed)?;
                 restore::copy_held_date(tx, &(realm.clone(), user, id), &joining.new_groups, caller)?;
             }

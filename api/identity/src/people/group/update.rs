@@ -95,6 +95,9 @@ pub fn update(
     if row == stored.row {
         return Ok(TxDecision::NoWrite(Ok(stored)));
     }
+    if row.name != stored.row.name {
+        access::may_rename_group(tx, realm, caller, id)?;
+    }
     let characters = |row: &Group| row.name.chars().count();
     if characters(&row) > characters(&stored.row) {
         let longer_by = characters(&row) - characters(&stored.row);

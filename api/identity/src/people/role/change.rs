@@ -11,6 +11,7 @@ use crate::access::{self, Caller, Right};
 use crate::domain_error::{Class, Refusal};
 use crate::group::{self, ManagerError};
 use crate::ids::{GroupId, RealmId, UserId};
+use crate::restore::AnyRole;
 use crate::user::{self, Authority, StatusError};
 use crate::{Decided, refuse};
 
@@ -36,6 +37,11 @@ pub enum RoleError {
     /// They have it without an end.
     #[error("they have this role for ever: withdraw it before you give it for a time")]
     ForEver,
+    /// The grant would extend the caller's own roles.
+    #[error(
+        "you cannot extend your own role, or take one that outlasts your time as administrator: ask another administrator"
+    )]
+    OwnRole,
     /// They don't have it.
     #[error("they don't have this role")]
     NotHeld,
@@ -72,6 +78,7 @@ impl Refusal for RoleError {
             Self::NoSuchGroup => (Class::NotFound, "no-such-group"),
             Self::Ended => (Class::Invalid, "invalid-role"),
             Self::ForEver => (Class::Conflict, "held-for-ever"),
+            Self::OwnRole => (Class::Conflict, "own-role"),
             Self::NotHeld => (Class::NotFound, "no-such-role"),
             Self::ByGroup(_) => (Class::Conflict, "held-by-group"),
             Self::TooManyOfHolder | Self::TooManyOfGroups | Self::TooManyOverGroup => (Class::Unfit, "too-many-roles"),
@@ -137,6 +144,15 @@ pub fn grant(
     let allowed = access::may(tx, realm, caller, Right::Administer)?;
     if let Err(error) = are_there(tx, realm, role, holder)? {
         return refuse(error);
+    }
+    if access::extends_own_role(
+        tx,
+        realm,
+        caller,
+        (&AnyRole::Administrative(role), holder),
+        ends_ms.unwrap_or_default(),
+    )? {
+        return refuse(RoleError::OwnRole);
     }
     if let (Holder::Person(person), Some(kept)) = (holder, role.kept()) {
         match (kept, ends_ms) {

@@ -150,7 +150,9 @@ pub(super) enum Held {
     Email,
 }
 
-/// Whether another user has the name or one of the addresses. A name that equals another user's address would take over
+/// Whether another user has the name, also as their id, or one of the addresses.
+///
+/// A name that equals another user's address would take over
 /// that user's sign-in, and the other way round. Values that `before` already had are not checked again, so that
 /// addresses shared before the realm required unique ones do not prevent other changes.
 pub(super) fn taken(
@@ -165,7 +167,8 @@ pub(super) fn taken(
     let name = &row.user_name;
     if before.is_none_or(|before| fold::user_name(&before.user_name) != fold::user_name(name)) {
         let addressed = if name.contains('@') { addressed(name)? } else { Vec::new() };
-        if named(name)?.iter().chain(&addressed).any(|other| other.key.1 != id) {
+        let identified = UserId::parse(name).map_or(Ok(None), |id| tx.get::<Users>(&(realm.key.clone(), id)))?;
+        if named(name)?.iter().chain(&addressed).chain(&identified).any(|other| other.key.1 != id) {
             return Ok(Some(Held::Name));
         }
     }

@@ -95,7 +95,15 @@ impl UserPatch {
     /// Checks and sets the fields, except `active`. After an error, `row` must not be used.
     pub(crate) fn apply(&self, row: &mut User, provenance: Provenance) -> Result<(), InvalidUser> {
         if let Some(name) = &self.user_name {
-            UserName::parse(name)?.as_str().clone_into(&mut row.user_name);
+            let name = UserName::parse(name)?;
+            // Where a name or an id is accepted, it would select the user who has this id or pairwise subject.
+            if provenance == Provenance::Themselves
+                && name.as_str() != row.user_name
+                && UserId::parse(name.as_str()).is_ok()
+            {
+                return Err(InvalidUser { field: "userName", why: "must not have the form of an id" });
+            }
+            name.as_str().clone_into(&mut row.user_name);
         }
         if let Some(name) = &self.name {
             row.name = fields::name(name)?;

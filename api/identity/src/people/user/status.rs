@@ -166,7 +166,9 @@ pub fn set_authority(
         return Ok(if dropped { TxDecision::Commit(Ok(stored)) } else { TxDecision::NoWrite(Ok(stored)) });
     }
     *held = granted;
-    if !granted {
+    if granted {
+        access::may_grant_permanently(tx, realm, caller, (role, id))?;
+    } else {
         if authority == Authority::Administrator && administrators::is_last(tx, realm, &stored)? {
             return refuse(StatusError::LastAdministrator);
         }

@@ -89,6 +89,10 @@ pub fn update(
     if let Err(invalid) = patch.apply(&mut row, provenance) {
         return refuse(invalid.into());
     }
+    // A service account is exempt from the AUP and from some MFA rules.
+    if row.service_account && !stored.row.service_account && caller.person() == Some(id) {
+        access::may(tx, &realm.key, caller, Right::Administer)?;
+    }
     if let Err(owned) = managed::check(&stored.row, &row, &changed_fields(&stored.row, &row), caller) {
         return refuse(owned.into());
     }

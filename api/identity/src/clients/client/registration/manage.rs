@@ -178,6 +178,7 @@ pub fn remove(
     if let Err(refused) = look(tx, realm, managed, caller)? {
         return refuse(refused);
     }
+    access::may_delete_roles_of(tx, realm, caller, managed.id)?;
     client::drop_client(tx, realm, managed.id)?;
     let by = actor(managed, caller);
     Allowed::proven(realm, &by).record(tx, "client.delete", managed.id.as_str(), Value::Null)?;

@@ -1,0 +1,49 @@
+//! The part of other users' records that the manager of a group sees.
+
+use raft_store_core::{Abort, Read};
+
+use super::right::Right;
+use super::standing::Standing;
+use crate::ids::{RealmId, UserId};
+use crate::user::User;
+
+impl Standing {
+    /// The caller's id, if this right shows them other users only because they manage a group.
+    pub(super) fn reads_as_group_manager(
+        &self,
+        read: &impl Read,
+        realm: &RealmId,
+        right: Right,
+    ) -> Result<Option<UserId>, Abort> {
+        let (Self::Session(user) | Self::OfPerson { user, .. }) = self else { return Ok(None) };
+        let shows_others = match right {
+            Right::ReadPerson(id) | Right::ReadAccount(id) | Right::ReadGroupsOf(id) => id != user.key.1,
+            Right::FindPeople | Right::ReadGroup(_) | Right::ManageGroup(_) => true,
+            _ => false,
+        };
+        let is_limited =
+            shows_others && !self.has(read, realm, Right::ReadPeople)? && !self.has(read, realm, Right::Provision)?;
+        Ok(is_limited.then_some(user.key.1))
+    }
+}
+
+/// The fields by which a manager identifies a user, and the state of the account. A new field is hidden unless it is added here.
+pub(super) fn summary(user: User) -> User {
+    User {
+        emails: user.primary_email().cloned().into_iter().collect(),
+        user_name: user.user_name,
+        name: user.name,
+        display_name: user.display_name,
+        status: user.status,
+        status_changed_ms: user.status_changed_ms,
+        end_time_ms: user.end_time_ms,
+        service_account: user.service_account,
+        administrator: user.administrator,
+        reader: user.reader,
+        aup_signed_ms: user.aup_signed_ms,
+        created_ms: user.created_ms,
+        modified_ms: user.modified_ms,
+        managed: user.managed,
+        ..User::default()
+    }
+}
