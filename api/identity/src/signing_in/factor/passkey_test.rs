@@ -127,3 +127,14 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_top_origin_or_a_backup_of_an_ineligible_passkey_is_rejected() {
+    let world = world();
+    let mut passkey = give_passkey(&world, ANNA, Algorithm::Es256);
+    let mut framed = assertion(&world, &mut passkey);
+    framed.client_data.splice(1..1, *br#""topOrigin":"https://other.example","#);
+    assert_eq!(sign_in(&world, &framed), Err(PasskeyFault::OtherSite.into()));
+    passkey.flags = Device::PRESENT | Device::VERIFIED | 0x10;
+    assert_eq!(sign_in(&world, &assertion(&world, &mut passkey)), Err(PasskeyFault::Malformed.into()));
+}

@@ -22,6 +22,7 @@ const MAX_DEPTH: usize = 8;
 const USER_PRESENT: u8 = 0x01;
 const USER_VERIFIED: u8 = 0x04;
 const BACKUP_ELIGIBLE: u8 = 0x08;
+const BACKED_UP: u8 = 0x10;
 const HAS_CREDENTIAL: u8 = 0x40;
 
 /// A browser's answer when it has made a passkey.
@@ -97,6 +98,7 @@ struct ClientData {
     origin: String,
     #[serde(default)]
     cross_origin: bool,
+    top_origin: Option<String>,
 }
 
 /// Checks what both kinds of answer have. Also returns the flags, and the authenticator data behind the counter.
@@ -109,10 +111,11 @@ fn common<'a>(
     let client: ClientData = serde_json::from_slice(client_data).map_err(|_| PasskeyFault::Malformed)?;
     let (rp_hash, rest) = data.split_first_chunk::<32>().ok_or(PasskeyFault::Malformed)?;
     let (&[flags, a, b, c, d], rest) = rest.split_first_chunk::<5>().ok_or(PasskeyFault::Malformed)?;
-    if client.kind != kind {
+    if client.kind != kind || flags & (BACKUP_ELIGIBLE | BACKED_UP) == BACKED_UP {
         return Err(PasskeyFault::Malformed);
     }
-    if client.origin != origin || client.cross_origin || rp_hash != digest(&SHA256, rp_id.as_bytes()).as_ref() {
+    let is_framed = client.cross_origin || client.top_origin.is_some();
+    if client.origin != origin || is_framed || rp_hash != digest(&SHA256, rp_id.as_bytes()).as_ref() {
         return Err(PasskeyFault::OtherSite);
     }
     if flags & USER_PRESENT == 0 {
