@@ -88,6 +88,9 @@ fn scope_view(explained: ScopeExplained) -> ScopeView {
         Verdict::Dropped(DroppedBecause::Policy(by)) => by_policy("dropped", "a policy denies it", by),
         Verdict::Dropped(DroppedBecause::NoPolicy) => plain("dropped", "no policy permits it"),
         Verdict::Dropped(DroppedBecause::ClientHoldsNoMore) => plain("dropped", "the client does not hold it any more"),
+        Verdict::Dropped(DroppedBecause::OwnerInactive) => {
+            plain("dropped", "the client's owners chose it, and one of them is not active or none is left")
+        }
         Verdict::Refused(why) => plain("refused", &why.to_string()),
     };
     ScopeView { scope: explained.scope.to_string(), ..view }

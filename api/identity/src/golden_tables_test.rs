@@ -124,3 +124,16 @@ fn tags_of_incarnations() {
     record!(lines, restore::IncarnationTags, 2, { prefix: vec![1, 2, 3, 4] });
     compare("tables-incarnation-tags.txt", &lines);
 }
+
+#[test]
+fn limits_of_owners_and_paths() {
+    let mut lines = String::new();
+    record!(lines, client::Clients, (vo(), id("wiki")), {
+        owner_scope: text("s"), locked_fields: vec![text("f")], ..Default::default()
+    });
+    record!(lines, client::registration::ClientOwners, (vo(), id("wiki"), USER), { since_ms: 1, by_consent: true });
+    record!(lines, crate::policy::ScopePolicies, (vo(), crate::policy::PolicyId(1)), {
+        block_parents: true, ..Default::default()
+    });
+    compare("tables-owners-and-paths.txt", &lines);
+}

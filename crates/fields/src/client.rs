@@ -138,6 +138,17 @@ macro_rules! client_fields {
             #[stored(string, tag = "83", since = 3, limits = sector)]
             pairwise_sector: String,
 
+            /// The scopes that its owners chose, separated by spaces. Its tokens for itself have them only while every owner is
+            /// active and may have them; an empty text exempts all its scopes.
+            #[shown(label = "limited by its owners", option = "owner-scope", value = Text("SCOPES"))]
+            #[stored(string, tag = "86", since = 4, limits = any)]
+            owner_scope: String,
+
+            /// A field that its owners cannot change; may repeat. Changing a field locks it; an empty text unlocks all.
+            #[shown(label = "locked for its owners", option = "locked-field", value = Texts("FIELD"))]
+            #[stored(string repeated, tag = "87", since = 4, limits = lockable)]
+            locked_fields: Vec<String>,
+
             /// Whether it may introspect tokens.
             #[shown(label = "may introspect", option = "allow-introspection", value = Switch)]
             #[stored(bool, tag = "20", since = 1, limits = any)]

@@ -85,6 +85,7 @@ fn refusal(lang: Lang, refused: &IssueRefused, about_person: bool) -> Option<Str
         IssueRefused::Suspended => "rules-of-access-why-suspended-application",
         IssueRefused::Grant(_) if about_person => "rules-of-access-why-no-people",
         IssueRefused::Grant(_) | IssueRefused::PublicClient => "rules-of-access-why-not-itself",
+        IssueRefused::OwnerInactive => "rules-of-access-why-owner",
         IssueRefused::UserGone => "rules-of-access-no-person",
         IssueRefused::SecondFactor => "rules-of-access-why-factor",
         IssueRefused::TooLarge => "rules-of-access-why-too-large",
@@ -116,6 +117,7 @@ fn line(lang: Lang, seen: Seen<'_, impl Read>, name: &str, explained: &ScopeExpl
         Verdict::Given(GivenBecause::OpenId) => ("rules-of-access-why-openid", None),
         Verdict::Given(GivenBecause::ClientHolds) => ("rules-of-access-why-itself", None),
         Verdict::Dropped(DroppedBecause::NoPolicy) => ("rules-of-access-why-unruled", None),
+        Verdict::Dropped(DroppedBecause::OwnerInactive) => ("rules-of-access-why-owners-scope", None),
         Verdict::Dropped(DroppedBecause::NoRole) => ("rules-of-access-why-role", None),
         Verdict::Dropped(DroppedBecause::ClientHoldsNoMore) | Verdict::Refused(ScopeRefused::NotAllowed(_)) => {
             ("rules-of-access-why-not-held", None)

@@ -13,6 +13,12 @@ pub(crate) const FORM: &str = "application";
 
 /// What the domain refuses, beside the field that it is about.
 pub(crate) fn faults(lang: Lang, form: &Form, invalid: &InvalidClient) -> Faults {
+    if invalid.needs_administrator() {
+        let inputs =
+            [("client_name", NAME), ("redirect_uris", ADDRESSES), ("client_uri", HOME), ("contacts", CONTACTS)];
+        let input = inputs.into_iter().find(|(field, _)| *field == invalid.field).map_or(FORM, |(_, input)| input);
+        return Faults::one(input, lang.text("client-form-needs-administrator"));
+    }
     match invalid.field {
         "client_name" => Faults::one(NAME, lang.text("client-form-wrong-name")),
         "redirect_uris" => {

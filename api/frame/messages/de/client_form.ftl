@@ -21,6 +21,7 @@ client-form-home-hint = Der Link steht dort, wo sie um Zugriff bittet, und auf d
 client-form-contacts = Wer beantwortet Fragen dazu?
 client-form-contacts-hint = Das steht dort, wo sie um Zugriff bittet. Schreiben Sie eine Adresse in jede Zeile.
 
+client-form-needs-administrator = Diese Änderung kann nur die Administration vornehmen.
 client-form-wrong-name = Schreiben Sie einen Namen mit höchstens 256 Zeichen, ohne < und >.
 client-form-no-address = Schreiben Sie die Adresse, zu der Menschen zurückkehren.
 client-form-wrong-address = Zu „{ $address }“ kann niemand geschickt werden. Schreiben Sie eine Adresse, die mit https:// beginnt und kein # hat. Ein Programm auf demselben Computer kann http://localhost haben.

@@ -21,6 +21,7 @@ client-form-home-hint = People find the link when it asks them for access, and o
 client-form-contacts = Who answers questions about it?
 client-form-contacts-hint = Shown to people when it asks them for access. Write one address on each line.
 
+client-form-needs-administrator = Only an administrator can make this change.
 client-form-wrong-name = Write a name of at most 256 characters, without < and >.
 client-form-no-address = Write the address to which people return.
 client-form-wrong-address = People can't be sent to “{ $address }”. Write an address that begins with https:// and has no #. A program on the same computer can have http://localhost.

@@ -21,6 +21,7 @@ client-form-home-hint = Le lien s’affiche lorsqu’elle demande l’accès, et
 client-form-contacts = Qui répond aux questions à son sujet ?
 client-form-contacts-hint = S’affiche lorsqu’elle demande l’accès. Une adresse par ligne.
 
+client-form-needs-administrator = Seul un administrateur peut faire cette modification.
 client-form-wrong-name = Écrivez un nom de 256 caractères au plus, sans < ni >.
 client-form-no-address = Indiquez l’adresse où l’on revient.
 client-form-wrong-address = Impossible de renvoyer quelqu’un vers « { $address } ». L’adresse doit commencer par https:// et ne pas contenir de #. Un programme sur le même ordinateur peut avoir http://localhost.

@@ -21,6 +21,7 @@ client-form-home-hint = Il link compare quando chiede l’accesso e nella pagina
 client-form-contacts = Chi risponde alle domande?
 client-form-contacts-hint = Compare quando chiede l’accesso. Un indirizzo per riga.
 
+client-form-needs-administrator = Solo un amministratore può fare questa modifica.
 client-form-wrong-name = Scriva un nome di al massimo 256 caratteri, senza < e >.
 client-form-no-address = Scriva l’indirizzo a cui si torna.
 client-form-wrong-address = Non è possibile rimandare qualcuno a “{ $address }”. Scriva un indirizzo che inizia con https:// e non contiene #. Un programma sullo stesso computer può avere http://localhost.

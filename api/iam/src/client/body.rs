@@ -220,6 +220,8 @@ impl ClientBody {
             backchannel_logout_uri: self.backchannel_logout_uri,
             // Not for owners: with another client's sector, theirs would learn the ids that that client has for people.
             pairwise_sector: None,
+            owner_scope: None,
+            locked_fields: None,
             saml_metadata: None,
             saml_name_id: None,
             saml_attributes: None,

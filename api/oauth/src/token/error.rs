@@ -203,7 +203,9 @@ pub(crate) fn of_decision(refused: &IssueRefused, client_id: &str) -> OAuthError
             OAuthError::new(Code::InvalidScope, text)
         }
         IssueRefused::Suspended => suspended(client_id),
-        IssueRefused::Grant(_) | IssueRefused::PublicClient => OAuthError::new(Code::UnauthorizedClient, text),
+        IssueRefused::Grant(_) | IssueRefused::PublicClient | IssueRefused::OwnerInactive => {
+            OAuthError::new(Code::UnauthorizedClient, text)
+        }
         IssueRefused::UserGone | IssueRefused::Stopped(_) | IssueRefused::SecondFactor => {
             OAuthError::new(Code::InvalidGrant, text)
         }

@@ -21,11 +21,14 @@ const SECRET: &str = "secret";
 const METADATA: &str = "saml_metadata";
 const DISABLED: &str = "disabled";
 const METHOD: &str = "token_endpoint_auth_method";
+/// Files have no owners, so they neither export nor reset the fields that limit them.
+const OWNER_FIELDS: [&str; 2] = ["owner_scope", "locked_fields"];
 
 /// The fields that can be set, with the value null.
 static SETTABLE: LazyLock<Fields> = LazyLock::new(|| {
     let mut all = all_fields(&ClientPatch::default());
     all.extend(["saml_name_id", "saml_attributes", "saml_encrypt"].map(|name| (name.to_owned(), Value::Null)));
+    all.retain(|name, _| !OWNER_FIELDS.contains(&name.as_str()));
     all
 });
 
@@ -56,6 +59,9 @@ fn patch(wanted: &Fields, old: Option<&Item>, metadata: Option<&Secret>) -> Resu
     let (mut all, stored) = (wanted.clone(), old.map(|old| old.fields.clone()).unwrap_or_default());
     if let Some(field) = [SECRET, METADATA].into_iter().find(|field| all.contains_key(*field)) {
         return Err(bad(format!("{field}: it stands by reference, as {{file: PATH}} or {{env: VARIABLE}}")));
+    }
+    if let Some(field) = OWNER_FIELDS.into_iter().find(|field| all.contains_key(*field)) {
+        return Err(bad(format!("{field}: a file cannot set it; use woadctl client update")));
     }
     all.entry(METHOD).or_insert_with(|| "client_secret_basic".into());
     // A new client would get the realm's default scopes, and lose them at the next apply.

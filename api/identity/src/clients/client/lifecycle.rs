@@ -94,6 +94,7 @@ pub fn update(
     }
     access::at_least(tx, &realm.key, caller, Whose::Client(&row))?;
     access::may_add_grants(tx, &realm.key, caller, Some(&stored.row), &row)?;
+    registration::record_administrator_update(tx, &realm.row, &stored, patch, &mut row)?;
     if patch.saml_metadata.is_some() {
         // Not for owners: assertions for another application's entity id would open that one.
         let _ = access::may(tx, &realm.key, caller, access::Right::ManageClients)?;

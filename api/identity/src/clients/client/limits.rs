@@ -48,6 +48,11 @@ pub(super) fn redirects(all: &[String], _: &Realm) -> Verdict {
     must(all.len() <= MAX_LIST && all.iter().all(|uri| uris::is_redirect(uri)), be)
 }
 
+pub(super) fn lockable(fields: &[String], _: &Realm) -> Verdict {
+    let are_known = fields.iter().all(|field| super::registration::locks::is_lockable(field));
+    must(fields.len() <= MAX_LIST && are_known, "names of fields that owners can set, such as scope or redirect_uris")
+}
+
 /// A lifetime up to what the realm, or everybody, allows.
 pub(super) fn at_most(longest: fn(&Realm) -> u32) -> impl Fn(&u32, &Realm) -> Verdict {
     move |seconds, realm| must(*seconds <= longest(realm), "longer than allowed")

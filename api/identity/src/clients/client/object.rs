@@ -72,6 +72,10 @@ pub struct ClientObject {
     pub up_scoping_enabled: bool,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub post_logout_redirect_uris: Vec<String>,
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub owner_scope: String,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub locked_fields: Vec<String>,
     pub introspect_own_audience_only: bool,
     pub rfc9068_access_tokens: bool,
     pub approved_for_everybody: bool,
@@ -205,6 +209,8 @@ pub fn object(id: &ClientId, row: &Client) -> Result<ClientObject, Abort> {
         status_changed_by: row.status_changed_by.clone(),
         up_scoping_enabled: row.up_scoping_enabled,
         post_logout_redirect_uris: row.post_logout_redirect_uris.clone(),
+        owner_scope: row.owner_scope.clone(),
+        locked_fields: row.locked_fields.clone(),
         introspect_own_audience_only: row.introspect_own_audience_only,
         rfc9068_access_tokens: row.rfc9068_access_tokens,
         approved_for_everybody: row.approved_for_everybody,

@@ -5,7 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::kinds::{AuthMethod, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType};
-use super::limits::{MAX_LIST, any, at_most, description, page, redirects, sector, server};
+use super::limits::{MAX_LIST, any, at_most, description, lockable, page, redirects, sector, server};
 use super::record::Client;
 use super::{key_set, secret, uris};
 use crate::domain_error::{Class, Refusal};
@@ -38,6 +38,17 @@ pub struct InvalidClient {
     pub field: &'static str,
     /// What the value should be.
     pub why: &'static str,
+}
+
+impl InvalidClient {
+    pub(super) const LOCKED: &str = "an administrator has set it: send the current value, or leave it out";
+    pub(super) const OUTSIDE_SECTOR: &str = "https URLs on the host of the client's pairwise sector";
+
+    /// Whether the value is well-formed, but only an administrator can set it.
+    #[must_use]
+    pub fn needs_administrator(&self) -> bool {
+        [Self::LOCKED, Self::OUTSIDE_SECTOR].contains(&self.why)
+    }
 }
 
 impl Refusal for InvalidClient {
@@ -237,6 +248,14 @@ impl ClientPatch {
     fn set_scope(&self, row: &mut Client, realm: &Realm) -> Result<(), InvalidClient> {
         if let Some(scope) = &self.scope {
             row.scope = scope_list(scope, &realm.path_scopes)?.to_string();
+        }
+        if let Some(scope) = &self.owner_scope {
+            let is_held =
+                |list: &ScopeList| list.iter().all(|one| row.scope.split(' ').any(|held| held == one.as_str()));
+            let Some(list) = ScopeList::parse(scope).ok().filter(is_held) else {
+                return invalid("owner_scope", "some of the client's scopes, separated by spaces");
+            };
+            row.owner_scope = list.to_string();
         }
         Ok(())
     }

@@ -246,6 +246,22 @@ impl Client {
     pub fn scopes(&self) -> Result<ScopeList, Abort> {
         ScopeList::parse(&self.scope).map_err(|_| Abort::corrupt("client scope"))
     }
+
+    /// The scopes that its owners chose, and then the others, which their policies and status don't limit.
+    ///
+    /// # Errors
+    /// When the record holds no valid list of scopes.
+    pub fn scopes_by_origin(&self) -> Result<(ScopeList, ScopeList), Abort> {
+        let chosen = ScopeList::parse(&self.owner_scope).map_err(|_| Abort::corrupt("client scope"))?;
+        let exempt = self.scopes()?.iter().filter(|scope| !chosen.has(scope.as_str())).cloned().collect();
+        Ok((chosen, exempt))
+    }
+
+    /// Whether it can get tokens for itself. A public client cannot (RFC 6749 §4.4).
+    #[must_use]
+    pub fn acts_for_itself(&self) -> bool {
+        self.may_use(GrantType::ClientCredentials) && self.token_endpoint_auth_method != AuthMethod::None.stored()
+    }
 }
 
 fn known_alg(stored: i32) -> Result<Option<IdTokenAlg>, Abort> {

@@ -16,6 +16,8 @@ fn declared_fields_are_kept_and_shown() {
             Value::Switch => json!(true),
             Value::Number | Value::Seconds | Value::Milliseconds => json!(7),
             Value::Text("HOST") => json!("a.example"),
+            Value::Text("SCOPES") => json!("openid"),
+            Value::Texts("FIELD") => json!(["scope"]),
             Value::Text(_) => json!("https://a.example/"),
             Value::Texts(_) => json!(["https://a.example/cb"]),
         };

@@ -198,7 +198,7 @@ shown! {
     HeldEndDate { end_ms, held_ms, - extended_ms inherited_ms }
     GivenRole { since_ms, ends_ms, }
     Assignment { since_ms, starts_ms, ends_ms, - born }
-    ClientOwner { since_ms, }
+    ClientOwner { since_ms, - by_consent }
     GivenValue { field, value, }
     RegistrationRequest {
         user_name, given_name, family_name, email, notes, values, certificate, account_elsewhere, labels, language, groups, created_ms,

@@ -74,7 +74,9 @@ pub(crate) fn put_all(tx: &mut Tx<'_>, of: UserId, other: UserId) {
     let role = GivenRole { since_ms: 1, ends_ms: 0 };
     let _ = tx.put::<GivenRoles>((realm(), Holder::Person(of), Role::Auditor), role).unwrap();
     for owner in [of, other] {
-        let _ = tx.put::<ClientOwners>((realm(), id("fts"), owner), ClientOwner { since_ms: 1 }).unwrap();
+        let _ = tx
+            .put::<ClientOwners>((realm(), id("fts"), owner), ClientOwner { since_ms: 1, by_consent: false })
+            .unwrap();
     }
     let _ = tx.put::<Registrations>((realm(), id("fts")), Registration { registered_by: user, ends_ms: 0 }).unwrap();
     let client = Client { status_changed_by: of.to_string(), ..Client::default() };

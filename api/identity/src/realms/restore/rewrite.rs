@@ -84,6 +84,7 @@ pub(crate) fn client(Stored { row: old, .. }: Stored<Clients>, number: u64) -> R
     // The URIs and scope paths of a self-registered client often identify its owner.
     let is_own = old.dynamically_registered;
     let addresses = |uris: Vec<String>| if is_own { Vec::new() } else { uris };
+    let scopes = |scope: String| if is_own { without_paths(scope.split_whitespace()).join(" ") } else { scope };
     Ok(Client {
         client_name: format!("Client {number}"),
         redirect_uris: addresses(old.redirect_uris),
@@ -91,7 +92,9 @@ pub(crate) fn client(Stored { row: old, .. }: Stored<Clients>, number: u64) -> R
         grant_types: old.grant_types,
         response_types: old.response_types,
         token_endpoint_auth_method: old.token_endpoint_auth_method,
-        scope: if is_own { without_paths(old.scope.split_whitespace()).join(" ") } else { old.scope },
+        scope: scopes(old.scope),
+        owner_scope: scopes(old.owner_scope),
+        locked_fields: old.locked_fields,
         access_token_validity_seconds: old.access_token_validity_seconds,
         refresh_token_validity_seconds: old.refresh_token_validity_seconds,
         id_token_validity_seconds: old.id_token_validity_seconds,

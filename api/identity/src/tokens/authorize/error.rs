@@ -134,7 +134,10 @@ impl From<IssueRefused> for AuthorizeError {
     fn from(refused: IssueRefused) -> Self {
         let text = refused.to_string();
         match refused {
-            IssueRefused::Suspended | IssueRefused::Grant(_) | IssueRefused::PublicClient => Self::Unauthorized,
+            IssueRefused::Suspended
+            | IssueRefused::Grant(_)
+            | IssueRefused::PublicClient
+            | IssueRefused::OwnerInactive => Self::Unauthorized,
             IssueRefused::Scope(_) => Self::Scope(text),
             IssueRefused::Stopped(Stopped { by: Obstacle::RulesUnsigned, .. }) => Self::RulesUnsigned,
             IssueRefused::UserGone | IssueRefused::Stopped(_) => Self::Denied,

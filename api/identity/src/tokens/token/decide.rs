@@ -110,6 +110,9 @@ pub enum IssueRefused {
     /// A client that proves nothing asks for a token about itself (RFC 6749 §4.4).
     #[error("a public client cannot use this grant")]
     PublicClient,
+    /// The token would be about a client whose scopes rest on an owner who is blocked or gone.
+    #[error("the client has no owner, or one who is not active or has to sign the AUP")]
+    OwnerInactive,
     /// There is no such person any more.
     #[error("User is not active.")]
     UserGone,
@@ -330,6 +333,7 @@ pub(super) fn decide_on(
         user,
         groups: ask.subject.groups(),
         exchanged: exchanged.is_some(),
+        service: exchanged.and_then(|subject| if let About::Service(id) = &subject.about { Some(id) } else { None }),
         grant: ask.grant,
         asked: match ask.subject {
             Subject::Client => Asked::Request(ask.scopes),

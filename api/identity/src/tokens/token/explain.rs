@@ -56,6 +56,7 @@ fn case<'a>(ask: &Preview<'a>) -> Result<Case<'a>, Abort> {
         user: ask.user,
         groups: None,
         exchanged: ask.grant == GrantType::TokenExchange,
+        service: None,
         grant: ask.grant,
         asked: Asked::Request(ask.scopes),
     })

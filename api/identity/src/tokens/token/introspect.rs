@@ -109,7 +109,7 @@ fn of_access_token(
         Err(dead) => return Ok(Introspection::Inactive(dead.into())),
     };
     let (scopes, person) = match user {
-        None => (still_held(realm, &client, &token.claims.scopes())?, None),
+        None => (still_held(read, realm, (&client, token.service.as_ref()), &token.claims.scopes())?, None),
         Some(user) => {
             let person = Person::behind(read, realm, user, &token.claims)?;
             (still_given(read, realm, &client, &person, &token.claims.scopes())?, Some(person))
@@ -146,7 +146,9 @@ fn of_refresh_token(
             let name = person.row().user_name.clone();
             (still_given(read, realm, &client, &person, &granted)?, person.subject().to_string(), Some(name))
         }
-        Behind::Service(service) => (still_held(realm, &client, &granted)?, service.to_string(), None),
+        Behind::Service(service) => {
+            (still_held(read, realm, (&client, Some(&service)), &granted)?, service.to_string(), None)
+        }
     };
     let scopes = shown(&scopes, &caller.record().scopes()?, &realm.row.path_scopes);
     let mut out = Map::new();

@@ -4,10 +4,11 @@ use raft_store_core::{Abort, Read, Stored};
 
 use super::decide::IssueRefused;
 use super::group_limit::GroupLimit;
+use super::owner_limits;
 use super::person::Person;
 use super::profile::Profile;
-use crate::client::{AuthMethod, Clients, GrantType};
-use crate::ids::UserId;
+use crate::client::{self, AuthMethod, Clients, GrantType};
+use crate::ids::{ClientId, UserId};
 use crate::obstacle::{self, Stopped, Way};
 use crate::policy::{DecidedBy, Policies, Rule};
 use crate::realm::Realms;
@@ -38,6 +39,8 @@ pub(super) struct Case<'a> {
     pub(super) groups: Option<&'a GroupLimit>,
     /// Whether the token is about somebody whose token was exchanged: with `user: None`, another client.
     pub(super) exchanged: bool,
+    /// That other client.
+    pub(super) service: Option<&'a ClientId>,
     pub(super) grant: GrantType,
     pub(super) asked: Asked<'a>,
 }
@@ -65,6 +68,8 @@ pub enum DroppedBecause {
     NoPolicy,
     /// The client does not hold it any more.
     ClientHoldsNoMore,
+    /// The client's owners chose it, and one of them is blocked or none is left.
+    OwnerInactive,
 }
 
 /// What becomes of one scope.
@@ -76,6 +81,14 @@ pub enum Verdict {
     Dropped(DroppedBecause),
     /// Because of it, the whole request is refused.
     Refused(ScopeRefused),
+}
+
+impl Verdict {
+    pub(super) const HELD: Self = Self::Given(GivenBecause::ClientHolds);
+
+    pub(super) const fn is_given(&self) -> bool {
+        matches!(self, Self::Given(_))
+    }
 }
 
 /// The result of judging a [`Case`].
@@ -108,7 +121,7 @@ impl Judgement {
     }
 
     fn given(&self) -> ScopeList {
-        let given = self.scopes.iter().filter(|(_, verdict)| matches!(verdict, Verdict::Given(_)));
+        let given = self.scopes.iter().filter(|(_, verdict)| verdict.is_given());
         given.map(|(scope, _)| scope.clone()).collect()
     }
 }
@@ -118,9 +131,18 @@ pub(super) fn judge(read: &impl Read, realm: &Stored<Realms>, case: &Case<'_>) -
     let (held, own) = (case.client.row.scopes()?, realm.row.path_scopes.as_slice());
     let profile = Profile::choose(&held, realm.row.default_profile()?);
     let (person, person_refused) = person(read, realm, case)?;
-    let refused = client_refused(case).or(person_refused);
+    let mut refused = client_refused(case).or(person_refused);
     let scopes = match (case.user, &person) {
-        (None, _) => weigh((&held, own), case.asked, |_| Verdict::Given(GivenBecause::ClientHolds)),
+        (None, _) => {
+            let mut weighed = weigh((&held, own), case.asked, |_| Verdict::HELD);
+            let service = case.service.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
+            // The owners are absent, as a user is when a token is refreshed.
+            let subject = (service.as_ref().unwrap_or(case.client), Way::RefreshToken);
+            if !owner_limits::apply(read, realm, subject, &mut weighed)? {
+                refused.get_or_insert(IssueRefused::OwnerInactive);
+            }
+            weighed
+        }
         (Some(_), Some(person)) => {
             let (policies, roles) = (person.policies(read, realm)?, roles(read, realm, person, &held)?);
             let of_held = |scope: &Scope| allowed(&policies, person, &roles, scope);
@@ -151,19 +173,22 @@ pub(super) fn still_given(
     let (policies, roles) = (person.policies(read, realm)?, roles(read, realm, person, &held)?);
     let weighed =
         weigh((&held, &realm.row.path_scopes), Asked::Grant(scopes), |scope| allowed(&policies, person, &roles, scope));
-    let given = weighed.into_iter().filter(|(_, verdict)| matches!(verdict, Verdict::Given(_)));
+    let given = weighed.into_iter().filter(|(_, verdict)| verdict.is_given());
     Ok(given.map(|(scope, _)| scope).collect())
 }
 
-/// The scopes of an earlier token about a client that it still holds, in the token's order.
+/// The scopes that are left of an earlier token about a client, in the token's order. An exchanged token is about `service`.
 pub(super) fn still_held(
+    read: &impl Read,
     realm: &Stored<Realms>,
-    client: &Stored<Clients>,
+    (client, service): (&Stored<Clients>, Option<&ClientId>),
     scopes: &ScopeList,
 ) -> Result<ScopeList, Abort> {
     let held = client.row.scopes()?;
     let held = Held::new(&held, &realm.row.path_scopes);
-    Ok(scopes.iter().filter(|scope| held.allow(scope)).cloned().collect())
+    let scopes = scopes.iter().filter(|scope| held.allow(scope)).cloned().collect();
+    let service = service.map_or(Ok(None), |id| client::get(read, &realm.key, id))?;
+    owner_limits::remaining(read, realm, service.as_ref().unwrap_or(client), scopes)
 }
 
 fn client_refused(case: &Case<'_>) -> Option<IssueRefused> {
@@ -233,7 +258,7 @@ fn with_capability_sets(
     of_held: impl Fn(&Scope) -> Verdict,
 ) -> Vec<(Scope, Verdict)> {
     let mut more = Vec::new();
-    for (scope, verdict) in weighed.iter_mut().filter(|(_, verdict)| matches!(verdict, Verdict::Given(_))) {
+    for (scope, verdict) in weighed.iter_mut().filter(|(_, verdict)| verdict.is_given()) {
         let Some(name) = capability_set(scope) else { continue };
         let Some(group) = person.group_named(name) else {
             *verdict = Verdict::Refused(ScopeRefused::NotMember(scope.clone()));

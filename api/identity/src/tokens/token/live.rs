@@ -3,8 +3,8 @@
 use raft_store_core::{Abort, Marker, MarkerId, Read, Revision, Stored};
 
 use super::claims::VerifiedToken;
-use super::ended_grant;
 use super::revoked::RevokedTokens;
+use super::{ended_grant, owner_limits};
 use crate::client::{self, ClientNotBefore, Clients};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::obstacle::{self, Obstacle, Way};
@@ -60,6 +60,9 @@ pub enum Inactive {
     /// Its client is disabled.
     #[error("client of the token is suspended")]
     ClientSuspended,
+    /// It is about a client whose owner is blocked or gone.
+    #[error("owner of the token's client is not active")]
+    OwnerInactive,
     /// Its person is gone.
     #[error("user of the token is gone")]
     UserGone,
@@ -122,6 +125,7 @@ pub fn live(read: &impl Read, realm: &RealmId, token: &VerifiedToken) -> Result<
             Some(service) if token.jti.revision.0 <= service.row.status_changed_revision => {
                 return Ok(Err(Inactive::ClientEnded));
             }
+            Some(service) if owner_limits::blocks(read, &service, claims)? => return Ok(Err(Inactive::OwnerInactive)),
             Some(_) => {}
         }
     }
@@ -145,6 +149,9 @@ pub fn live(read: &impl Read, realm: &RealmId, token: &VerifiedToken) -> Result<
         None => Err(Inactive::ClientGone),
         Some(client) if !client.row.is_active_at(read.now()) => Err(Inactive::ClientSuspended),
         Some(client) if token.jti.revision.0 <= client.row.status_changed_revision => Err(Inactive::ClientEnded),
+        Some(client) if user.is_none() && token.service.is_none() && owner_limits::blocks(read, &client, claims)? => {
+            Err(Inactive::OwnerInactive)
+        }
         Some(client) => Ok(Live { client, user }),
     })
 }

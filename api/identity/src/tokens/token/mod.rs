@@ -17,6 +17,7 @@ mod issue;
 pub mod jti;
 mod judge;
 mod live;
+mod owner_limits;
 pub(crate) mod pairwise;
 mod person;
 mod present;

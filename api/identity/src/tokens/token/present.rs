@@ -54,7 +54,7 @@ pub fn present_scopes(
 ) -> Result<ScopeList, Abort> {
     let scopes = token.claims.scopes();
     match &live.user {
-        None => still_held(realm, &live.client, &scopes),
+        None => still_held(read, realm, (&live.client, token.service.as_ref()), &scopes),
         Some(user) => {
             let person = Person::behind(read, realm, user.clone(), &token.claims)?;
             still_given(read, realm, &live.client, &person, &scopes)

@@ -7,6 +7,7 @@ use super::metadata::Metadata;
 use super::record::{Registration, Registrations};
 use super::register::{Registered, RegistrationError};
 use super::{DAY_MS, UNUSED_MS, rate};
+use super::{locks, sector};
 use crate::access::{Allowed, Caller};
 use crate::client::create::make;
 use crate::client::{
@@ -54,10 +55,10 @@ pub fn is_chain_due(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<
 fn described(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
-    (member, old): (&Member, Option<Client>),
+    (member, old): (&Member, Option<&Client>),
     fresh: &ClientSecret,
 ) -> Result<Result<Client, RegistrationError>, Abort> {
-    let (known, mut row) = (realm_scope::known(tx, &realm.key)?, old.clone().unwrap_or_default());
+    let (known, mut row) = (realm_scope::known(tx, &realm.key)?, old.cloned().unwrap_or_default());
     let mut fields = match member.metadata.fields(&realm.row, &known, &row, false, tx.level())? {
         Ok((fields, _)) => fields,
         Err(refused) => return Ok(Err(refused)),
@@ -69,6 +70,7 @@ fn described(
         return Ok(Err(InvalidClient { field: "token_endpoint_auth_method", why: "private_key_jwt" }.into()));
     }
     if old.is_some() {
+        locks::keep_all(&row, &mut fields);
         return Ok(fields.apply(&mut row, &realm.row, tx.level())?.map(|()| row).map_err(Into::into));
     }
     Ok(match make(tx, realm, &NewClient { id: member.id.clone(), fields, dynamically_registered: true }, fresh)? {
@@ -109,10 +111,13 @@ pub fn register_member(
         return refuse(InvalidClient { field: "iat", why: "that of a new request: this one was sent before" }.into());
     }
     let is_new = old.is_none();
-    let mut row = match described(tx, realm, (member, old), fresh)? {
+    let mut row = match described(tx, realm, (member, old.as_ref()), fresh)? {
         Ok(row) => row,
         Err(refused) => return refuse(refused),
     };
+    if let Err(invalid) = sector::enforce(tx, (&realm.key, id), old.as_ref(), &row) {
+        return refuse(invalid.into());
+    }
     let with_secret = explicit && row.auth_method()?.needs_secret();
     if with_secret {
         secret::set(tx, &realm.key, id, &mut row, fresh)?;

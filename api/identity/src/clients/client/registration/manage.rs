@@ -6,13 +6,14 @@ use subtle::ConstantTimeEq;
 
 use super::record::registration;
 use super::register::{Fresh, Registered, RegistrationError};
-use super::{MAX_OWNERS, Metadata, owner, rate};
+use super::{MAX_OWNERS, Metadata, locks, owner, provenance, rate, sector};
 use crate::access::{self, Allowed, Caller, Right};
 use crate::client::lifecycle::difference;
 use crate::client::{self, AuthMethod, Client, ClientObject, Clients, InvalidClient, secret};
 use crate::ids::{ClientId, RealmId};
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
+use crate::scope::ScopeList;
 use crate::scope::system::Power;
 use crate::{Decided, realm_scope, refuse};
 
@@ -102,6 +103,36 @@ fn is_same_access(one: &Client, other: &Client) -> bool {
     (&one.redirect_uris, &one.scope, &one.grant_types) == (&other.redirect_uris, &other.scope, &other.grant_types)
 }
 
+/// The client's record with this metadata, and the scopes that were left out.
+fn updated(
+    tx: &mut Tx<'_>,
+    realm: &Stored<Realms>,
+    stored: &Stored<Clients>,
+    managed: Managed<'_>,
+    metadata: &Metadata,
+    caller: &Caller,
+) -> Result<Result<(Client, ScopeList), RegistrationError>, Abort> {
+    let (old, known) = (&stored.row, realm_scope::known(tx, &realm.key)?);
+    let by_person = registration(tx, &realm.key, managed.id)?.is_some_and(|row| !row.registered_by.is_empty());
+    let (mut fields, refused_scopes) = match metadata.fields(&realm.row, &known, old, by_person, tx.level())? {
+        Ok(fields) => fields,
+        Err(refused) => return Ok(Err(refused)),
+    };
+    locks::keep_omitted(old, metadata, &mut fields);
+    let mut client = old.clone();
+    if let Err(invalid) = fields.apply(&mut client, &realm.row, tx.level())? {
+        return Ok(Err(invalid.into()));
+    }
+    let owners = owner::owners(tx, &realm.key, managed.id)?;
+    if managed.token.is_none() && !caller.person().is_some_and(|user| owners.contains(&user)) {
+        provenance::record_administrator_update(tx, &realm.row, stored, &fields, &mut client)?;
+        return Ok(Ok((client, refused_scopes)));
+    }
+    let checked = provenance::record_owner_update(tx.level(), (&realm.row, &known), old, &mut client)?
+        .and_then(|()| sector::enforce(tx, (&realm.key, managed.id), Some(old), &client));
+    Ok(checked.map(|()| (client, refused_scopes)).map_err(Into::into))
+}
+
 /// Replaces what a client says of itself, and its registration access token, if that was presented. The replaced token
 /// goes on working until the new one has been used for a change: otherwise a lost answer would lock the program out.
 ///
@@ -122,16 +153,10 @@ pub fn replace(
     if metadata.client_id.as_ref().is_some_and(|id| !id.is_empty() && id != managed.id.as_str()) {
         return refuse(InvalidClient { field: "client_id", why: "it never changes" }.into());
     }
-    let known = realm_scope::known(tx, &realm.key)?;
-    let by_person = registration(tx, &realm.key, managed.id)?.is_some_and(|row| !row.registered_by.is_empty());
-    let (fields, refused_scopes) = match metadata.fields(&realm.row, &known, &stored.row, by_person, tx.level())? {
-        Ok(fields) => fields,
+    let (mut client, refused_scopes) = match updated(tx, realm, &stored, managed, metadata, caller)? {
+        Ok(updated) => updated,
         Err(refused) => return refuse(refused),
     };
-    let mut client = stored.row.clone();
-    if let Err(invalid) = fields.apply(&mut client, &realm.row, tx.level())? {
-        return refuse(invalid.into());
-    }
     let with_secret = client.auth_method()?.needs_secret() && client.secrets.is_empty();
     if with_secret {
         secret::set(tx, &realm.key, managed.id, &mut client, &fresh.secret)?;

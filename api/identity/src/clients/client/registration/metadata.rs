@@ -3,10 +3,9 @@
 use raft_store_core::{Abort, Level};
 use serde::Deserialize;
 use serde_json::Value;
-use url::Url;
 
-use super::RegistrationError;
 use super::scopes::{self, Chosen};
+use super::{RegistrationError, locks, sector};
 use crate::client::{
     AuthMethod, Client, ClientPatch, GrantType, InvalidClient, ResponseType, SIGNED_USERINFO_SINCE, uris,
 };
@@ -84,7 +83,7 @@ impl Metadata {
         if let Err(error) = self.check() {
             return Ok(Err(error));
         }
-        let Chosen { given, refused } = match scopes::choose(realm, known, &row.scopes()?, said(self.scope.as_ref()))? {
+        let Chosen { given, refused } = match scopes::choose(realm, known, row, said(self.scope.as_ref()))? {
             Ok(chosen) => chosen,
             Err(invalid) => return Ok(Err(invalid.into())),
         };
@@ -170,9 +169,7 @@ impl Metadata {
                 "left out: an operator gives a client another sector than its host",
             );
         }
-        let host =
-            |uri: &String| Url::parse(uri).ok().filter(|url| url.scheme() == "https")?.host_str().map(str::to_owned);
-        let mut hosts = self.redirect_uris.iter().flatten().map(host);
+        let mut hosts = self.redirect_uris.iter().flatten().map(|uri| sector::host(uri));
         match hosts.next().flatten() {
             Some(first) if hosts.all(|other| other.as_ref() == Some(&first)) => Ok(Some(first)),
             _ => invalid("subject_type", "pairwise only where all redirect URIs are https addresses of one host"),
@@ -221,6 +218,12 @@ impl Metadata {
                 return Err(RegistrationError::Grant(grant.name()));
             }
             grants.push(grant);
+        }
+        if locks::is_locked(row, locks::GRANT_TYPES) {
+            // The response lists the grant types that were accepted (RFC 7591 §3.2.1).
+            grants.retain(|grant| row.may_use(*grant));
+            let held = row.grant_types.iter().flat_map(|stored| GrantType::from_stored(*stored));
+            return Ok(if grants.is_empty() { held.collect() } else { grants });
         }
         if grants.is_empty() {
             grants.push(GrantType::AuthorizationCode);

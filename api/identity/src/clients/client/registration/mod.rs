@@ -11,17 +11,22 @@
 mod assign;
 mod federated;
 mod life;
+pub(super) mod locks;
 mod manage;
 mod metadata;
 mod owner;
+mod provenance;
 mod rate;
 mod record;
 mod register;
 mod renew;
 mod scopes;
+mod sector;
 
 #[cfg(test)]
 mod life_test;
+#[cfg(test)]
+mod owner_test;
 #[cfg(test)]
 mod power_test;
 #[cfg(test)]
@@ -38,11 +43,12 @@ pub use record::{ClientOwner, ClientOwners, Registration, RegistrationRate, Regi
 pub use register::{Fresh, Registered, RegistrationError, register};
 pub use renew::renew_secret;
 
-pub(crate) use owner::{claim, clients_of, owners, purge, release};
+pub(crate) use owner::{accountable_owners, claim, clients_of, owners, purge, release};
 pub(crate) use record::{ClientsOfOwner, registration};
 pub(crate) use scopes::offerable;
 
 pub(super) use life::forget;
+pub(super) use provenance::record_administrator_update;
 
 /// A day.
 const DAY_MS: u64 = 24 * 3600 * 1000;

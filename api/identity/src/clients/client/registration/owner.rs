@@ -25,6 +25,12 @@ pub(crate) fn owners(read: &impl Read, realm: &RealmId, client: &ClientId) -> Re
     Ok(all.into_iter().map(|owner| owner.key.2).collect())
 }
 
+/// The owners on whose behalf a client may get tokens for itself: all but those who only approved it.
+pub(crate) fn accountable_owners(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<Vec<UserId>, Abort> {
+    let all = read.all::<OwnersOfClient>(&(realm.clone(), client.clone()))?;
+    Ok(all.into_iter().filter(|owner| !owner.row.by_consent).map(|owner| owner.key.2).collect())
+}
+
 /// The clients that a person owns.
 pub(crate) fn clients_of(read: &impl Read, realm: &RealmId, user: UserId) -> Result<Vec<ClientId>, Abort> {
     if !are_there(read) {
@@ -40,7 +46,11 @@ pub(super) fn has_enough(read: &impl Read, realm: &RealmId, user: UserId) -> Res
 }
 
 pub(super) fn own(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId, user: UserId) -> Result<(), Abort> {
-    let row = ClientOwner { since_ms: tx.now().0 };
+    put(tx, (realm, client), user, false)
+}
+
+fn put(tx: &mut Tx<'_>, (realm, client): (&RealmId, &ClientId), user: UserId, by_consent: bool) -> Result<(), Abort> {
+    let row = ClientOwner { since_ms: tx.now().0, by_consent: by_consent && tx.level() >= super::provenance::SINCE };
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<ClientOwners>((realm.clone(), client.clone(), user), row)?;
     Ok(())
@@ -63,7 +73,7 @@ pub(crate) fn claim(tx: &mut Tx<'_>, client: &Stored<Clients>, user: UserId) -> 
     }
     let registered_itself = registration(tx, realm, id)?.is_some_and(|row| row.registered_by.is_empty());
     if registered_itself && owners(tx, realm, id)?.is_empty() && !has_enough(tx, realm, user)? {
-        own(tx, realm, id, user)?;
+        put(tx, (realm, id), user, true)?;
     }
     Ok(())
 }

@@ -19,6 +19,9 @@ pub struct ClientOwner {
     /// Since when, cluster time in ms.
     #[prost(uint64, tag = "1")]
     pub since_ms: u64,
+    /// Whether the user became an owner merely by approving the client, which another user may control.
+    #[prost(bool, tag = "2")]
+    pub by_consent: bool,
 }
 
 /// Owners by realm, client and person.

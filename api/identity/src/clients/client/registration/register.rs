@@ -5,7 +5,7 @@ use serde_json::json;
 
 use super::metadata::Metadata;
 use super::record::{Registration, Registrations};
-use super::{IDLE_MS, MAX_CLIENTS_OF_PERSON, MAX_OWNERS, UNUSED_MS, owner, rate};
+use super::{IDLE_MS, MAX_CLIENTS_OF_PERSON, MAX_OWNERS, UNUSED_MS, owner, provenance, rate, sector};
 use crate::access::{self, Allowed, Caller, Right};
 use crate::client::create::make;
 use crate::client::{Client, ClientObject, ClientSecret, CreateClientError, Created, InvalidClient, NewClient, object};
@@ -110,6 +110,12 @@ pub fn register(
             return Err(Abort::corrupt("a random client id is taken"));
         }
     };
+    if let Err(invalid) = sector::enforce(tx, (&realm.key, id), None, &client) {
+        return refuse(invalid.into());
+    }
+    if tx.level() >= provenance::SINCE {
+        client.owner_scope.clone_from(&client.scope);
+    }
     client.registration_access_token_hash = fresh.token.hash().as_bytes().to_vec();
     crate::client::put(tx, &realm.key, id, &client)?;
     let ends_ms = tx.now().plus_ms(if person.is_some() { IDLE_MS } else { UNUSED_MS }).0;

@@ -2,8 +2,9 @@
 
 use raft_store_core::Abort;
 
-use crate::client::InvalidClient;
+use super::locks;
 use crate::client::patch::scope_list;
+use crate::client::{Client, InvalidClient};
 use crate::realm::Realm;
 use crate::realm_scope::KnownScope;
 use crate::scope::system::{Power, SYSTEM_SCOPES};
@@ -34,20 +35,31 @@ fn offered(realm: &Realm, known: &[KnownScope]) -> Result<ScopeList, Abort> {
     Ok(all.into_iter().filter(|scope| offerable(scope)).cloned().collect())
 }
 
-/// Chooses among the scopes that a client asks for. It keeps those that it holds already, since an operator may have
-/// given them to it. Without any scope it asks for all.
+/// Whether a client could have registered with all of these scopes.
+pub(super) fn are_offered(realm: &Realm, known: &[KnownScope], scopes: &ScopeList) -> Result<bool, Abort> {
+    let offered = offered(realm, known)?;
+    let offered = Held::new(&offered, &realm.path_scopes);
+    Ok(scopes.iter().all(|scope| offered.allow(scope)))
+}
+
+/// Chooses among the scopes that a client requests. It may keep those that it holds, since an operator may have granted them.
+/// If it requests none, an existing client keeps its scopes and a new one gets all that are offered.
 pub(super) fn choose(
     realm: &Realm,
     known: &[KnownScope],
-    held: &ScopeList,
+    client: &Client,
     asked: Option<&str>,
 ) -> Result<Result<Chosen, InvalidClient>, Abort> {
-    let possible: ScopeList = offered(realm, known)?.into_iter().chain(held).cloned().collect();
+    let held = client.scopes()?;
+    let offered = if locks::is_locked(client, locks::SCOPE) { ScopeList::default() } else { offered(realm, known)? };
+    let possible: ScopeList = offered.iter().chain(&held).cloned().collect();
     let asked = match asked.map(|asked| scope_list(asked, &realm.path_scopes)).transpose() {
         Ok(asked) => asked.filter(|asked| !asked.is_empty()),
         Err(invalid) => return Ok(Err(invalid)),
     };
-    let Some(asked) = asked else { return Ok(Ok(Chosen { given: possible, refused: ScopeList::default() })) };
+    let Some(asked) = asked else {
+        return Ok(Ok(Chosen { given: if held.is_empty() { possible } else { held }, refused: ScopeList::default() }));
+    };
     let possible = Held::new(&possible, &realm.path_scopes);
     let (given, refused): (Vec<Scope>, Vec<Scope>) =
         asked.into_iter().cloned().partition(|scope| possible.allow(scope));

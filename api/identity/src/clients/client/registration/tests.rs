@@ -74,7 +74,7 @@ pub(super) fn add(world: &World, metadata: &Value, caller: &Caller) -> Result<Cl
     Ok(Client { id, token: fresh.token.reveal().to_owned(), registered })
 }
 
-fn change(
+pub(super) fn change(
     world: &World,
     id: &ClientId,
     token: Option<&str>,

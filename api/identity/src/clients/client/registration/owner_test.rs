@@ -1,0 +1,218 @@
+//! Owners get no more through their clients than they may have themselves, and undo nothing that an administrator set.
+
+use serde_json::{Value, json};
+
+use super::tests::{ANNA, BEN, add, change, nobody, open_to, signed_in, web};
+use super::*;
+use crate::client::{self, ClientObject, ClientPatch, ClientSecret, SecretEnds};
+use crate::ids::{ClientId, UserId};
+use crate::policy::{Matching, Rule, Selector};
+use crate::realm::Registrants;
+use crate::session::testing::set_active;
+use crate::testing::{id, root, vo};
+use crate::token::scene::Scene;
+
+/// Open to registration.
+const DATA: &str = "storage.read:/data";
+
+/// A realm with one of Anna's clients.
+struct Fixture {
+    scene: Scene,
+    id: ClientId,
+}
+
+/// The metadata of a web client, with these members added or replaced.
+fn web_with(more: &Value) -> Value {
+    let mut metadata = web();
+    metadata.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+    metadata
+}
+
+fn service(scope: &str) -> Value {
+    json!({"grant_types": ["client_credentials"], "scope": scope})
+}
+
+impl Fixture {
+    fn scene() -> Scene {
+        let scene = Scene(open_to(Registrants::Anyone));
+        let introspects = ClientPatch { allow_introspection: Some(true), ..ClientPatch::default() };
+        scene.client("storage", "storage.read:/ compute.read", introspects);
+        scene
+    }
+
+    fn new(scene: Scene, id: ClientId) -> Self {
+        let secret = ClientSecret::from_random(&[1; 64]);
+        scene.decided(|tx| client::rotate_secret(tx, &vo(), &id, &secret, SecretEnds::Secret, &root())).unwrap();
+        Self { scene, id }
+    }
+
+    fn registered(metadata: &Value) -> Self {
+        let scene = Self::scene();
+        let id = add(&scene, &web_with(metadata), &signed_in(&scene, ANNA)).unwrap().id;
+        Self::new(scene, id)
+    }
+
+    fn created_by_administrator(scope: &str, fields: ClientPatch) -> Self {
+        let scene = Self::scene();
+        scene.client("rucio", scope, fields);
+        let fixture = Self::new(scene, id("rucio"));
+        fixture.add_owner(ANNA);
+        fixture
+    }
+
+    fn add_owner(&self, user: UserId) {
+        self.scene.decided(|tx| add_owner(tx, &vo(), &self.id, user, &root())).unwrap();
+    }
+
+    fn remove_anna(&self) {
+        self.scene.decided(|tx| remove_owner(tx, &vo(), &self.id, ANNA, &root())).unwrap();
+    }
+
+    fn administer(&self, fields: Value) {
+        let (realm, patch) = (self.scene.realm(), serde_json::from_value(fields).unwrap());
+        self.scene.decided(|tx| client::update(tx, &realm, &self.id, &patch, &root())).unwrap();
+    }
+
+    /// Anna's update; the error is the field that was rejected.
+    fn update(&self, metadata: &Value) -> Result<ClientObject, &'static str> {
+        match change(&self.scene, &self.id, None, &web_with(metadata), &signed_in(&self.scene, ANNA)) {
+            Ok(changed) => Ok(changed.registered.client),
+            Err(RegistrationError::Invalid(invalid)) => Err(invalid.field),
+            Err(other) => panic!("{other}"),
+        }
+    }
+
+    fn deny_storage_to(&self, user: UserId) {
+        self.scene.policy(Rule::Deny, Matching::Path, Selector::Account(user), Some(&["storage.read:/"])).unwrap();
+    }
+
+    /// The scopes of a new token for the client itself; `None` if it gets no token.
+    fn own_scopes(&self) -> Option<String> {
+        let token = self.scene.prepare(&self.scene.login(self.id.as_str()).unwrap(), None, &[], None).ok()?;
+        let claims: Value = serde_json::from_slice(token.claims()).unwrap();
+        Some(claims["scope"].as_str().unwrap_or_default().to_owned())
+    }
+}
+
+#[test]
+fn an_owner_cannot_add_client_credentials_to_a_scope_that_an_administrator_granted() {
+    let public = json!({"grant_types": ["client_credentials"], "token_endpoint_auth_method": "none"});
+    for before in [json!({}), public] {
+        let client = Fixture::registered(&json!({"scope": "openid"}));
+        client.update(&before).unwrap();
+        client.administer(json!({"scope": "openid iam:admin.write"}));
+        let mut metadata = service("openid iam:admin.write");
+        metadata["token_endpoint_auth_method"] = json!("client_secret_basic");
+        assert_eq!(client.update(&metadata), Err("grant_types"), "{before}");
+        metadata["scope"] = json!("openid");
+        assert_eq!(client.update(&metadata).unwrap().grant_types, ["client_credentials"]);
+    }
+}
+
+#[test]
+fn the_policies_of_every_owner_limit_the_scopes_that_they_chose() {
+    for denied in [ANNA, BEN] {
+        let client = Fixture::registered(&service("openid storage.read:/data"));
+        client.add_owner(BEN);
+        let earlier = client.scene.token(client.id.as_str());
+        assert_eq!(client.scene.introspect("storage", &earlier)["scope"], DATA);
+        client.deny_storage_to(denied);
+        assert_eq!(client.own_scopes().unwrap(), "openid");
+        assert_eq!(client.scene.introspect("storage", &earlier)["scope"], Value::Null);
+        client.administer(json!({"scope": "openid storage.read:/data/raw"}));
+        assert_eq!(client.own_scopes().unwrap(), "openid", "narrowing a scope does not exempt it");
+    }
+}
+
+#[test]
+fn a_client_keeps_only_granted_scopes_when_its_owner_leaves() {
+    let suspend: fn(&Fixture) = |client| set_active(&client.scene, ANNA, false);
+    for leave in [suspend, Fixture::remove_anna] {
+        let client = Fixture::registered(&service(DATA));
+        let earlier = client.scene.token(client.id.as_str());
+        leave(&client);
+        assert_eq!((client.own_scopes(), client.scene.active(&earlier)), (None, false));
+        client.administer(json!({"scope": "storage.read:/data compute.read"}));
+        assert_eq!(client.own_scopes().unwrap(), "compute.read");
+        assert!(client.scene.active(&client.scene.token(client.id.as_str())));
+        client.administer(json!({"owner_scope": ""}));
+        assert_eq!(client.own_scopes().unwrap(), "storage.read:/data compute.read");
+    }
+}
+
+#[test]
+fn a_scope_that_an_owner_adds_to_an_exempt_client_is_limited() {
+    let client = Fixture::created_by_administrator("storage.read:/rucio", ClientPatch::default());
+    client.update(&service("storage.read:/rucio storage.read:/data")).unwrap();
+    client.deny_storage_to(ANNA);
+    assert_eq!(client.own_scopes().unwrap(), "storage.read:/rucio");
+    set_active(&client.scene, ANNA, false);
+    assert_eq!(client.own_scopes().unwrap(), "storage.read:/rucio");
+}
+
+#[test]
+fn approving_an_orphaned_client_does_not_revive_its_own_tokens() {
+    let mut metadata = service(DATA);
+    metadata["client_name"] = json!("oidc-agent:tool");
+    let client = Fixture::registered(&metadata);
+    client.remove_anna();
+    client.scene.commit(|tx| {
+        let stored = client::get(tx, &vo(), &client.id).unwrap().unwrap();
+        claim(tx, &stored, BEN).unwrap();
+    });
+    assert_eq!(client.scene.store.look(|view| owners(view, &vo(), &client.id)).unwrap(), [BEN]);
+    assert_eq!(client.own_scopes(), None);
+}
+
+#[test]
+fn an_owners_update_keeps_what_an_administrator_set() {
+    let settings = json!({
+        "code_challenge_method": "S256", "id_token_signed_response_alg": "ES256", "userinfo_signed_response_alg": "ES256",
+        "backchannel_logout_uri": "https://rp.example/logout", "scope": "openid",
+    });
+    let registered = Fixture::registered(&json!({}));
+    registered.administer(settings.clone());
+    let created = Fixture::created_by_administrator("openid", serde_json::from_value(settings.clone()).unwrap());
+    for client in [&registered, &created] {
+        let updated = json!(client.update(&json!({"client_description": "New"})).unwrap());
+        assert_eq!(updated["client_description"], "New");
+        for (name, value) in settings.as_object().unwrap() {
+            assert_eq!(updated[name], *value, "{name}");
+        }
+        client.update(&settings).unwrap();
+        assert_eq!(client.update(&json!({"code_challenge_method": "plain"})), Err("code_challenge_method"));
+        client.administer(
+            json!({"token_endpoint_auth_method": "private_key_jwt", "jwks_uri": "https://rp.example/keys"}),
+        );
+        assert_eq!(client.update(&json!({"token_endpoint_auth_method": "none"})), Err("token_endpoint_auth_method"));
+    }
+    assert_eq!(registered.update(&json!({"scope": "openid email"})).unwrap().scope, "openid");
+    registered.administer(json!({"locked_fields": []}));
+    let unlocked = registered.update(&json!({"scope": "openid email", "token_endpoint_auth_method": "none"})).unwrap();
+    assert_eq!((unlocked.scope.as_str(), unlocked.code_challenge_method), ("openid email", None));
+}
+
+#[test]
+fn an_owner_cannot_restore_a_grant_type_that_an_administrator_removed() {
+    let both = json!({"grant_types": ["authorization_code", "client_credentials"], "scope": DATA});
+    let client = Fixture::registered(&both);
+    client.administer(json!({"grant_types": ["authorization_code"]}));
+    assert_eq!(client.update(&both).unwrap().grant_types, ["authorization_code"]);
+}
+
+#[test]
+fn pairwise_subjects_reach_a_client_only_through_the_host_of_its_sector() {
+    let pairwise = |uri: &str| json!({"subject_type": "pairwise", "redirect_uris": [uri]});
+    let client = Fixture::registered(&service(DATA));
+    let earlier = client.scene.token(client.id.as_str());
+    assert_eq!(client.update(&pairwise("https://shop.example/a")).unwrap().pairwise_sector, "shop.example");
+    client.update(&pairwise("https://shop.example/b")).unwrap();
+    for uri in ["https://other.example/cb", "http://127.0.0.1/cb"] {
+        assert_eq!(client.update(&json!({"redirect_uris": [uri]})), Err("redirect_uris"));
+    }
+    assert!(!client.scene.active(&earlier), "joining a sector revokes earlier grants");
+    let mut device = pairwise("https://shop.example/a");
+    device["grant_types"] = json!(["urn:ietf:params:oauth:grant-type:device_code"]);
+    assert_eq!(client.update(&device), Err("grant_types"));
+    assert!(add(&client.scene, &device, &nobody()).is_err());
+}

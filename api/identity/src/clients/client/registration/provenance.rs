@@ -1,0 +1,67 @@
+//! Records which parts of a client its owners chose, and which an administrator set (ADR 0060).
+
+use raft_store_core::{Abort, Level, Read, Stored};
+
+use super::{locks, owner, scopes};
+use crate::client::{Client, ClientPatch, Clients, InvalidClient};
+use crate::realm::Realm;
+use crate::realm_scope::KnownScope;
+use crate::scope::{Held, ScopeList};
+
+/// Nodes of 0.3 would drop these fields whenever they write the client.
+pub(super) const SINCE: Level = Level::RELEASE_0_4;
+
+/// Checks an update by an owner or by the holder of the registration access token, and notes the scopes that they chose.
+pub(super) fn record_owner_update(
+    level: Level,
+    (realm, known): (&Realm, &[KnownScope]),
+    old: &Client,
+    new: &mut Client,
+) -> Result<Result<(), InvalidClient>, Abort> {
+    let (held, gains_own_tokens) = (new.scopes()?, new.acts_for_itself() && !old.acts_for_itself());
+    // An administrator granted these scopes for tokens about users, whose own roles and policies limit them.
+    if gains_own_tokens && !scopes::are_offered(realm, known, &held)? {
+        let why = "only an administrator can add client_credentials to a client with scopes that are not open to registration";
+        return Ok(Err(InvalidClient { field: locks::GRANT_TYPES, why }));
+    }
+    if level >= SINCE {
+        let exempt = if gains_own_tokens { ScopeList::default() } else { old.scopes_by_origin()?.1 };
+        let exempt = Held::new(&exempt, &realm.path_scopes);
+        new.owner_scope = held.iter().filter(|scope| !exempt.allow(scope)).cloned().collect::<ScopeList>().to_string();
+    }
+    Ok(locks::check(old, new))
+}
+
+/// Notes an administrator's update in `new`, unless `patch` sets the locks or the owners' scopes itself.
+pub(in crate::clients::client) fn record_administrator_update(
+    read: &impl Read,
+    realm: &Realm,
+    Stored { key, row: old, .. }: &Stored<Clients>,
+    patch: &ClientPatch,
+    new: &mut Client,
+) -> Result<(), Abort> {
+    if read.level() < SINCE {
+        return Ok(());
+    }
+    let has_owners = !owner::accountable_owners(read, &key.0, &key.1)?.is_empty();
+    let has_token = !old.registration_access_token_hash.is_empty();
+    if patch.locked_fields.is_none() && (has_owners || has_token || old.dynamically_registered) {
+        locks::lock_changes(old, new);
+    }
+    if patch.owner_scope.is_none() {
+        // Without owners, adding the grant would otherwise have no effect.
+        let is_adopted = !has_owners && new.acts_for_itself() && !old.acts_for_itself();
+        new.owner_scope = if is_adopted { String::new() } else { remaining_owner_scopes(realm, old, new)?.to_string() };
+    }
+    Ok(())
+}
+
+/// The owners' scopes after an administrator's update. Narrowing one of them does not exempt it.
+fn remaining_owner_scopes(realm: &Realm, old: &Client, new: &Client) -> Result<ScopeList, Abort> {
+    let ((chosen, exempt), held) = (old.scopes_by_origin()?, new.scopes()?);
+    let removed: ScopeList = chosen.iter().filter(|scope| !held.has(scope.as_str())).cloned().collect();
+    let removed = Held::new(&removed, &realm.path_scopes);
+    let remaining =
+        held.iter().filter(|scope| chosen.has(scope.as_str()) || (removed.allow(scope) && !exempt.has(scope.as_str())));
+    Ok(remaining.cloned().collect())
+}

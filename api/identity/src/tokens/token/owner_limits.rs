@@ -1,0 +1,80 @@
+//! Limits the tokens that are about a client by its owners' status and scope policies (ADR 0060).
+
+use raft_store_core::{Abort, Read, Stored};
+
+use super::claims::AccessClaims;
+use super::judge::{DroppedBecause, Verdict, allowed, roles};
+use super::person::Person;
+use crate::client::{Clients, registration};
+use crate::obstacle::{self, Way};
+use crate::realm::{self, Realms};
+use crate::scope::{Held, Scope, ScopeList};
+use crate::user::{self, Users};
+
+/// The client's owners; `None` if it has none, or if one of them is blocked. Each of them can use its credentials.
+fn active_owners(read: &impl Read, client: &Stored<Clients>, way: Way) -> Result<Option<Vec<Stored<Users>>>, Abort> {
+    let ((realm, id), mut owners) = (&client.key, Vec::new());
+    for id in registration::accountable_owners(read, realm, id)? {
+        match user::get(read, realm, id)? {
+            Some(owner) if obstacle::between(read, &owner, way)?.is_none() => owners.push(owner),
+            _ => return Ok(None),
+        }
+    }
+    Ok(Some(owners).filter(|owners| !owners.is_empty()))
+}
+
+/// Drops the given scopes that the owners of `subject` chose and may not have. Returns `false` if an owner is blocked and no
+/// exempt scope is left: even without scopes, a token would authenticate the client.
+pub(super) fn apply(
+    read: &impl Read,
+    realm: &Stored<Realms>,
+    (subject, way): (&Stored<Clients>, Way),
+    verdicts: &mut [(Scope, Verdict)],
+) -> Result<bool, Abort> {
+    if subject.row.owner_scope.is_empty() {
+        return Ok(true);
+    }
+    let (chosen, exempt) = subject.row.scopes_by_origin()?;
+    let exempt = Held::new(&exempt, &realm.row.path_scopes);
+    let is_limited = |(scope, verdict): &&mut (Scope, Verdict)| verdict.is_given() && !exempt.allow(scope);
+    let Some(owners) = active_owners(read, subject, way)? else {
+        for (_, verdict) in verdicts.iter_mut().filter(is_limited) {
+            *verdict = Verdict::Dropped(DroppedBecause::OwnerInactive);
+        }
+        return Ok(verdicts.iter().any(|(_, verdict)| verdict.is_given()));
+    };
+    for owner in owners {
+        let owner = Person::of(read, realm, owner)?;
+        let (policies, roles) = (owner.policies(read, realm)?, roles(read, realm, &owner, &chosen)?);
+        for (scope, verdict) in verdicts.iter_mut().filter(is_limited) {
+            *verdict = allowed(&policies, &owner, &roles, scope);
+        }
+    }
+    Ok(true)
+}
+
+/// The scopes of an earlier token about `subject` that its owners don't rule out now.
+pub(super) fn remaining(
+    read: &impl Read,
+    realm: &Stored<Realms>,
+    subject: &Stored<Clients>,
+    scopes: ScopeList,
+) -> Result<ScopeList, Abort> {
+    if subject.row.owner_scope.is_empty() {
+        return Ok(scopes);
+    }
+    let mut verdicts: Vec<_> = scopes.iter().map(|scope| (scope.clone(), Verdict::HELD)).collect();
+    apply(read, realm, (subject, Way::AccessToken), &mut verdicts)?;
+    Ok(verdicts.into_iter().filter(|(_, verdict)| verdict.is_given()).map(|(scope, _)| scope).collect())
+}
+
+/// Whether an earlier token about `subject` is inactive, because an owner is blocked and it has a scope that they chose, or
+/// none at all. Services that only ask whether a token is active read its scopes from the token itself.
+pub(super) fn blocks(read: &impl Read, subject: &Stored<Clients>, claims: &AccessClaims) -> Result<bool, Abort> {
+    if subject.row.owner_scope.is_empty() || active_owners(read, subject, Way::AccessToken)?.is_some() {
+        return Ok(false);
+    }
+    let realm = realm::get(read, &subject.key.0)?.ok_or_else(|| Abort::corrupt("realm of a client"))?;
+    let scopes = claims.scopes();
+    Ok(scopes.is_empty() || remaining(read, &realm, subject, scopes.clone())? != scopes)
+}
