@@ -100,6 +100,14 @@ pub mod client {
         client::list(view, realm, after, limit)
     }
 
+    /// Whether any user owns the client.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn has_owners(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<bool, Abort> {
+        Ok(!client::registration::owners(read, realm, id)?.is_empty())
+    }
+
     /// The `sub` that a client knows a person by.
     ///
     /// # Errors

@@ -108,6 +108,34 @@ fn tokens_are_added_up_and_what_is_unused_or_weak_is_named() {
     );
 }
 
+#[test]
+fn the_weak_report_lists_open_parents_exempt_clients_and_local_passwords_across_pages() {
+    let world = World::new();
+    let crowd = world.crowd(60);
+    world.provide(crowd[0], &[]);
+    world.provide(MIRA, &[]);
+    let wiki = "wiki".parse().unwrap();
+    world.decided(|tx| woad_identity::client::registration::add_owner(tx, &vo(), &wiki, BEN, &root()));
+    for path in ["storage.read:/secret", "storage.modify:/"] {
+        let (matching, scopes) = (policy::Matching::Path, Some(vec![path.to_owned()]));
+        let denial = PolicyFields { rule: Rule::Deny, matching, scopes, ..PolicyFields::permit_all() };
+        world.decided(|tx| policy::create(tx, &vo(), &denial, &root()));
+    }
+    let (mut rows, mut after) = (Vec::new(), None::<String>);
+    loop {
+        let parameters: Vec<_> = after.iter().map(|after| ("after", after.as_str())).collect();
+        let page = world.fill(world.begin("weak", &parameters, &root()).unwrap(), 1);
+        rows.extend(cells(&page, &["name", "code"]));
+        after = page.next;
+        if after.is_none() {
+            break;
+        }
+    }
+    rows.retain(|row| !row.ends_with("no-second-factor"));
+    rows.sort();
+    assert_eq!(rows, ["mira local-password", "scope policy 2 parents-open", "wiki owner-exempt"]);
+}
+
 const ROLES: [&str; 3] = ["wiki/reader", "wiki/editor", "staff"];
 
 /// Changes something, or is refused.

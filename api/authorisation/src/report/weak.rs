@@ -1,21 +1,25 @@
-//! Clients and settings that are weaker than they need to be, each with its cure.
+//! Settings, scope policies, clients and users that are weaker than they need to be, each with its cure.
 
-use raft_store_core::{Abort, Read as _, Timestamp};
+use raft_store_core::{Abort, Read as _, Stored, Timestamp, View};
 use url::{Host, Url};
 use woad_identity::client::{Client, Clients, GrantType};
-use woad_identity::realm::Realm;
+use woad_identity::policy::RealmPolicies;
+use woad_identity::realm::{Realm, Realms};
 use woad_identity::scope::system::Power;
-use woad_identity::{RealmId, domain};
+use woad_identity::user::Users;
+use woad_identity::{RealmId, domain, idm};
 
-use super::table::{Columns, Row, Step, each_record};
+use super::table::{Columns, Row, Step, each_person, each_record};
 use crate::time::DAY_MS;
 
 /// The longest life that the WLCG profile allows an access token, s.
 const LONG_TOKEN_SECONDS: u32 = 6 * 3600;
 const OLD_SECRET_MS: u64 = 730 * DAY_MS;
+/// Prefix of the cursor once the clients are done. Theirs is base64url, which has no dot.
+const USERS_CURSOR: &str = "users.";
 
 /// Each finding's code, what it means, and its cure.
-pub const WEAKNESSES: [(&str, &str, &str); 8] = [
+pub const WEAKNESSES: [(&str, &str, &str); 11] = [
     (
         "no-second-factor",
         "Administrators need no second factor.",
@@ -43,6 +47,21 @@ pub const WEAKNESSES: [(&str, &str, &str); 8] = [
         "power-by-secret",
         "A shared secret alone gives it power over all accounts.",
         "Let it prove itself with a key or a certificate.",
+    ),
+    (
+        "owner-exempt",
+        "It gets scopes for itself regardless of its owners' policies and status.",
+        "Unless it is a site's service, limit them: woadctl client update --owner-scope.",
+    ),
+    (
+        "parents-open",
+        "A token for a parent directory opens the path that it denies.",
+        "Deny the parents too: woadctl policy update --block-parents true.",
+    ),
+    (
+        "local-password",
+        "The user has a local password, which bypasses their identity provider.",
+        "Remove the password through SCIM, or allow it: woadctl idm update --local-passwords true.",
     ),
 ];
 
@@ -80,23 +99,59 @@ fn of_client(client: &Client, realm: &Realm, now: Timestamp) -> Result<[(&'stati
     ])
 }
 
+/// Whether a client that users control gets a scope for itself that their policies and status don't limit.
+fn is_exempt_from_owners(view: &View<'_>, Stored { key, row, .. }: &Stored<Clients>) -> Result<bool, Abort> {
+    Ok(row.acts_for_itself()
+        && !row.scopes_by_origin()?.1.is_empty()
+        && (row.dynamically_registered || domain::client::has_owners(view, &key.0, &key.1)?))
+}
+
+fn realm_rows(view: &View<'_>, realm: &Stored<Realms>) -> Result<Vec<Row>, Abort> {
+    let administrators = domain::user::active_administrators(view, &realm.key)?.len();
+    let found = [("no-second-factor", realm.row.second_factor_for == 0), ("one-administrator", administrators < 2)];
+    let mut all = rows(None, &realm.row.display_name, &found);
+    for policy in view.all::<RealmPolicies>(&realm.key)? {
+        let found = [("parents-open", policy.row.fields()?.leaves_parents_open())];
+        all.extend(rows(None, &format!("scope policy {}", policy.key.1), &found));
+    }
+    Ok(all)
+}
+
+fn client_rows(view: &View<'_>, realm: &Realm, client: &Stored<Clients>) -> Result<Vec<Row>, Abort> {
+    if !client.row.active {
+        return Ok(Vec::new());
+    }
+    let mut found = of_client(&client.row, realm, view.now())?.to_vec();
+    found.push(("owner-exempt", is_exempt_from_owners(view, client)?));
+    Ok(rows(Some(client.key.1.as_str()), &client.row.client_name, &found))
+}
+
+fn user_rows(view: &View<'_>, Stored { key: (realm, id), row, .. }: &Stored<Users>) -> Result<Vec<Row>, Abort> {
+    let Some(source) = row.manager()? else { return Ok(Vec::new()) };
+    let is_weak = domain::user::has_password(view, realm, *id)?
+        && idm::get(view, realm, &source)?.is_some_and(|source| source.row.forbids_local_passwords());
+    Ok(rows(None, &row.user_name, &[("local-password", is_weak)]))
+}
+
 pub(super) fn begin(realm: &RealmId) -> (Columns, Step) {
-    let mut clients = each_record::<Clients>(realm.clone(), |view, realm, client| {
-        let found = of_client(&client.row, &realm.row, view.now())?;
-        Ok(if client.row.active {
-            rows(Some(client.key.1.as_str()), &client.row.client_name, &found)
-        } else {
-            Vec::new()
-        })
-    });
+    let mut clients =
+        each_record::<Clients>(realm.clone(), |view, realm, client| client_rows(view, &realm.row, &client));
+    let mut users = each_person(|view, _, user| user_rows(view, &user));
     let step: Step = Box::new(move |view, realm, table| {
         if table.next.is_none() {
-            let administrators = domain::user::active_administrators(view, &realm.key)?.len();
-            let found =
-                [("no-second-factor", realm.row.second_factor_for == 0), ("one-administrator", administrators < 2)];
-            table.rows.extend(rows(None, &realm.row.display_name, &found));
+            table.rows.extend(realm_rows(view, realm)?);
         }
-        clients(view, realm, table)
+        if let Some(after) = table.next.as_deref().and_then(|cursor| cursor.strip_prefix(USERS_CURSOR)) {
+            table.next = Some(after.to_owned()).filter(|after| !after.is_empty());
+            let has_more = users(view, realm, table)?;
+            table.next = table.next.take().map(|after| format!("{USERS_CURSOR}{after}"));
+            return Ok(has_more);
+        }
+        if clients(view, realm, table)? {
+            return Ok(true);
+        }
+        table.next = Some(USERS_CURSOR.to_owned());
+        Ok(idm::list(view, &realm.key)?.iter().any(|source| source.row.forbids_local_passwords()))
     });
     (&["client_id", "name", "code", "finding", "cure"], step)
 }

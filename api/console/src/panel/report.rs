@@ -70,6 +70,9 @@ const WEAKNESSES: &[(&str, [&str; 2])] = &[
     ("long-tokens", ["weak-long-tokens", "weak-long-tokens-cure"]),
     ("old-secret", ["weak-old-secret", "weak-old-secret-cure"]),
     ("power-by-secret", ["weak-power-by-secret", "weak-power-by-secret-cure"]),
+    ("owner-exempt", ["weak-owner-exempt", "weak-owner-exempt-cure"]),
+    ("parents-open", ["weak-parents-open", "weak-parents-open-cure"]),
+    ("local-password", ["weak-local-password", "weak-local-password-cure"]),
 ];
 
 enum Halt {
