@@ -201,14 +201,16 @@ impl Duties {
             let member = known.is_some();
             let votes = config.voter_ids().any(|id| id == node.id);
             match node.state {
-                NodeState::Removed if member && node.id != self.cluster.node => return Some(Step::Expel(node.id)),
+                NodeState::Removed if node.id == self.cluster.node => return Some(Step::HandOver),
+                NodeState::Removed if member => return Some(Step::Expel(node.id)),
                 NodeState::Removed => {}
                 _ if known.is_some_and(|known| known.address != node.address) => {
                     return Some(Step::Move(node.id, node.address));
                 }
                 _ if !member => return Some(Step::Learn(node.id, node.address)),
                 NodeState::Joining if votes => return Some(Step::Settle(node.id)),
-                NodeState::Reader if votes && node.id == self.cluster.node => return Some(Step::HandOver),
+                // A leader that has ended a joint membership may have removed its own vote.
+                NodeState::Reader if node.id == self.cluster.node => return Some(Step::HandOver),
                 NodeState::Reader if votes => return Some(Step::Demote(node.id)),
                 NodeState::Joining | NodeState::Active if !votes => {
                     let reached = matched.get(&node.id).and_then(Option::as_ref).map_or(0, |id| id.index);
@@ -235,6 +237,10 @@ impl Duties {
                 self.cluster.change_members(ChangeMembers::SetNodes(moved), false).await
             }
             Step::Promote(id) => {
+                // A new voter that has just failed would raise the quorum without contributing to it.
+                if !self.cluster.responding().await.contains(&id) {
+                    return Ok(());
+                }
                 self.cluster.change_members(ChangeMembers::AddVoterIds(BTreeSet::from([id])), false).await
             }
             Step::Demote(id) => {
@@ -370,7 +376,7 @@ enum Step {
     Promote(u64),
     /// The voter becomes a learner for good.
     Demote(u64),
-    /// This leader is to read only, so another has to lead.
+    /// This leader is demoted or removed, so another has to lead.
     HandOver,
     /// Ends a joint membership whose leader was lost between its two entries. Only leaders up to release 0.3 write one.
     Flatten,

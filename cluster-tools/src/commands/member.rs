@@ -69,7 +69,7 @@ pub(crate) struct AddMemberArgs {
     /// From when it counts: 2027-01-31, or "2027-01-31 12:00". Default: now.
     #[arg(long, value_name = "MOMENT", value_parser = start)]
     starts: Option<Moment>,
-    /// When it ends; a day is meant with all of it. Default: never.
+    /// When it ends; a day is meant with all of it. Default: never for a new membership, unchanged for an existing one.
     #[arg(long, value_name = "MOMENT", value_parser = end)]
     ends: Option<Moment>,
 }

@@ -184,6 +184,7 @@ pub(crate) fn status(error: &ClusterError) -> tonic::Status {
         ClusterError::Busy => tonic::Status::aborted(error.to_string()),
         ClusterError::Unsafe(why) | ClusterError::TolerateLess(why) => tonic::Status::failed_precondition(why.clone()),
         ClusterError::NoSuchMember(_) => tonic::Status::not_found(error.to_string()),
+        ClusterError::Store(raft_store_core::StoreError::Unknown { .. }) => tonic::Status::unknown(error.to_string()),
         ClusterError::Store(_) => tonic::Status::unavailable(error.to_string()),
     }
 }

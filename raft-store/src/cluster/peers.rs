@@ -73,6 +73,15 @@ impl Cluster {
         node == self.node || self.peers.lately(node, self.env.boot()).is_some()
     }
 
+    /// Greets the members, and returns those that respond now, including this node. [`alive`](Self::alive) also counts one
+    /// that failed a few seconds ago.
+    pub(crate) async fn responding(&self) -> Vec<u64> {
+        let start = self.env.boot();
+        self.greet().await;
+        let members = self.members().into_iter().map(|(id, _)| id);
+        members.filter(|id| *id == self.node || self.peers.since(*id, start).is_some()).collect()
+    }
+
     /// Answers a peer's hello.
     pub(crate) fn hello(&self, from: &proto::HelloRequest) -> proto::HelloResponse {
         let heard = Heard::new(self.env.boot(), from.disk, from.supported_level, &from.version, &from.address);

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use openraft::ChangeMembers;
 use raft_store_core::cluster::ClusterError;
-use raft_store_core::{NodeId, Request, StoreError, TxDecision};
+use raft_store_core::{AttemptId, NodeId, Request, StoreError, TxDecision};
 use tonic::Status;
 
 use super::nodes::{self, NodeState};
@@ -29,9 +29,24 @@ impl Cluster {
     }
 
     /// Fails if there is no quorum now, or if too few of the voters that would be left answer.
-    pub(super) fn check_quorum_without(&self, node: u64) -> Result<(), ClusterError> {
+    pub(super) async fn check_quorum_without(&self, node: u64) -> Result<(), ClusterError> {
+        self.check_quorum_among(node, |voter| self.alive(voter))?;
+        let mut responding = self.responding().await;
+        // A busy node may miss one greeting.
+        if self.check_quorum_among(node, |voter| responding.contains(&voter)).is_err() {
+            responding = self.responding().await;
+        }
+        self.check_quorum_among(node, |voter| responding.contains(&voter))
+    }
+
+    /// The error for a change that may still take effect, so that it must not be reported as rejected.
+    pub(super) fn outcome_unknown(&self) -> ClusterError {
+        ClusterError::Store(StoreError::Unknown { attempt: AttemptId(self.env.random_id()) })
+    }
+
+    fn check_quorum_among(&self, node: u64, responds: impl Fn(u64) -> bool) -> Result<(), ClusterError> {
         let voters = self.voters();
-        let now = voters.iter().filter(|voter| self.alive(**voter)).count();
+        let now = voters.iter().filter(|voter| responds(**voter)).count();
         if now <= voters.len() / 2 {
             let why = format!("of {} voters only {now} answer: there is no quorum to agree on it", voters.len());
             return Err(ClusterError::Unsafe(why));
@@ -40,7 +55,7 @@ impl Cluster {
         if left.is_empty() {
             return Err(ClusterError::Unsafe("it is the last voter".to_owned()));
         }
-        let alive = left.iter().filter(|voter| self.alive(**voter)).count();
+        let alive = left.iter().filter(|voter| responds(**voter)).count();
         if alive <= left.len() / 2 {
             let why = format!("of the {} voters left only {alive} answer: there would be no quorum", left.len());
             return Err(ClusterError::Unsafe(why));
@@ -57,7 +72,7 @@ impl Cluster {
         if !self.known(node) {
             return Err(ClusterError::NoSuchMember(NodeId(node)));
         }
-        self.check_quorum_without(node)?;
+        self.check_quorum_without(node).await?;
         if node == self.node {
             return Err(ClusterError::Unsafe("it leads; leadership is handed over first".to_owned()));
         }
@@ -80,27 +95,33 @@ impl Cluster {
             Ok(TxDecision::Commit(Ok(true)))
         });
         let news = removed.await?.answer.map_err(|_| ClusterError::Unsafe(UNDER_WAY.to_owned()))?;
-        self.expelled(node).await?;
+        let is_expelled = self.expelled(node).await;
         // If another request has removed the node meanwhile, that one returned the valid bundle. This one belongs to no
         // rotation.
-        fresh.filter(|_| news).map(|fresh| self.bundle_of(fresh)).transpose()
+        match fresh.filter(|_| news) {
+            // The keys rotate even if the membership changes only later, and this is the only copy of their bundle.
+            Some(fresh) => self.bundle_of(fresh).map(Some),
+            None if is_expelled => Ok(None),
+            None => Err(self.outcome_unknown()),
+        }
     }
 
     /// Waits until a recorded removal has taken effect in Raft's membership. While this node leads it makes the change
     /// itself; any later leader does so by its own background tasks.
-    async fn expelled(&self, node: u64) -> Result<(), ClusterError> {
+    /// Returns whether that happened in time.
+    async fn expelled(&self, node: u64) -> bool {
         let since = self.env.boot();
         loop {
-            let failed = match self.raft.as_leader() {
-                Ok(_) => self.expel(node).await.err(),
-                Err(_) => None,
-            };
+            if self.raft.as_leader().is_ok() {
+                // A failed attempt is repeated.
+                drop(self.expel(node).await);
+            }
             if !self.known(node) {
                 self.channels.forget(node);
-                return Ok(());
+                return true;
             }
             if self.env.boot().saturating_sub(since) > TAKES {
-                return Err(failed.unwrap_or(ClusterError::Busy));
+                return false;
             }
             tokio::time::sleep(LOOK_AGAIN).await;
         }
@@ -141,7 +162,7 @@ impl Cluster {
         if !self.known(node.0) {
             return Err(ClusterError::NoSuchMember(node));
         }
-        self.check_quorum_without(node.0)?;
+        self.check_quorum_among(node.0, |voter| self.alive(voter))?;
         let leads = self.raft.server_metrics().borrow_watched().current_leader == Some(node.0);
         if leads {
             let next = self.transfer_anywhere(None).await?;
@@ -156,6 +177,10 @@ impl Cluster {
             .await
             .map_err(|refusal| match refusal.code() {
                 tonic::Code::NotFound => ClusterError::NoSuchMember(node),
+                // The leader does not know the outcome, or its response was lost.
+                code if code == tonic::Code::Unknown || std::error::Error::source(&refusal).is_some() => {
+                    self.outcome_unknown()
+                }
                 _ => super::refused(&refusal),
             })?
             .into_inner();

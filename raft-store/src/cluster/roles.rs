@@ -54,7 +54,7 @@ impl Cluster {
         }
         let voting = self.voters();
         if voting.contains(&node.0) {
-            self.check_quorum_without(node.0)?;
+            self.check_quorum_without(node.0).await?;
         }
         let noted = self.store.transact(cx, |tx| {
             if tx.level() < Level::READERS {
@@ -91,7 +91,7 @@ impl Cluster {
         });
         noted.await?.answer?;
         // The record is what counts: a change that takes longer goes on by itself.
-        if self.comes_to_vote(node.0, false).await { Ok(()) } else { Err(ClusterError::Busy) }
+        if self.comes_to_vote(node.0, false).await { Ok(()) } else { Err(self.outcome_unknown()) }
     }
 
     /// Waits until the node votes, or no longer does, in the committed membership. Returns whether it came to that in time.

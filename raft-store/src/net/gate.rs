@@ -19,6 +19,8 @@ pub(crate) struct Gate {
     known: ArcSwap<Known>,
     /// Nodes that had more than they have, found by this node while it led.
     behind: ArcSwap<BTreeSet<u64>>,
+    /// Removed nodes whose call has been logged. One that still runs calls many times a second.
+    logged: parking_lot::Mutex<BTreeSet<u64>>,
 }
 
 impl Gate {
@@ -57,7 +59,9 @@ impl Gate {
             return Ok(());
         }
         self.check_target(node)?;
-        tracing::warn!(node, "a removed node called");
+        if self.logged.lock().insert(node) {
+            tracing::warn!(node, "a removed node called");
+        }
         Err(tonic::Status::permission_denied(REMOVED))
     }
 }

@@ -140,3 +140,20 @@ async fn a_node_that_was_let_in_and_never_came_costs_nothing_and_can_be_removed(
     assert!(insert(&one.store(), 2, thing(2)).await.unwrap());
     one.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn a_voter_that_has_just_failed_does_not_count_towards_the_remaining_quorum() {
+    let mut members = three(|_| {}).await;
+    let leader = leader_of(&members).await;
+    let (failed, other) = ((leader + 1) % 3, id(&members[(leader + 2) % 3]));
+    members[failed].stop().await;
+    let demoted = members[leader].node().control().demote(&Request::new("test"), other, true).await;
+    for result in [demoted, remove(&members[leader], other).await] {
+        assert!(matches!(result, Err(ClusterError::Unsafe(_))), "{result:?}");
+    }
+    assert!(insert(&members[leader].store(), 1, thing(1)).await.unwrap());
+    assert_eq!(voters(&members[leader]), 3);
+    for member in &mut members {
+        member.stop().await;
+    }
+}

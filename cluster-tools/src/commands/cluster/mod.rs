@@ -208,7 +208,14 @@ async fn take_out(operator: &Operator, node: u64, keys: KeysArgs) -> Result<(), 
     let KeysArgs { destroyed, bundle } = keys;
     let call = Call::ask(&REMOVE, &[&node.to_string()]);
     let call = if destroyed { call.with("destroyed", "true") } else { call };
-    let (file, rotates) = match bundle.keep(operator, call).await? {
+    let kept = bundle.keep(operator, call).await;
+    if !destroyed && matches!(kept, Err(Failure::Unknown(_))) && operator.output.is_table() {
+        note(
+            "if the removal takes effect, the keys rotate and their recovery bundle is lost: then run `woadctl cluster \
+            rotate-key --bundle FILE` before you rely on a backup",
+        );
+    }
+    let (file, rotates) = match kept? {
         Kept::None => (None, false),
         Kept::Shown => (None, true),
         Kept::File(path, _) => (Some(path.display().to_string()), true),
@@ -231,7 +238,11 @@ async fn take_out(operator: &Operator, node: u64, keys: KeysArgs) -> Result<(), 
         );
     }
     if let Ok(status) = operator.call(Call::ask(&STATUS, &[])).await {
-        warn_of_even(&status);
+        if list(&status, "members").iter().any(|member| member.get("id").and_then(Value::as_u64) == Some(node)) {
+            note("this node still lists it as a member: check `woadctl cluster status` at a remaining node");
+        } else {
+            warn_of_even(&status);
+        }
     }
     Ok(())
 }
