@@ -56,10 +56,11 @@ providers: ## the tests with directories and providers; from their results, the 
 	-@WOAD_REQUIRE_ALL=1 $(MAKE) test ARGS="-E '$$(python3 scripts/providers.py filter)'"
 	@python3 scripts/providers.py write target/nextest/default/junit.xml
 
+# Naming a test selects the same features as `make test`, so that its build is reused.
 .PHONY: chaos
 chaos: ## 500 seeds of the simulation, then the full fault matrix, as root; ARGS='--only F02,F08' or '--list': the matrix alone
 	@$(STEP) 'set-up' scripts/setup.sh test
-	@$(STEP) 'build the laboratories and the programs under test' $(BUILD) --bins
+	@$(STEP) 'build the laboratories and the programs under test' $(BUILD) --bins --test quick
 	@$(if $(ARGS),,$(STEP) 'simulation' $(SH) 'exec "$$CARGO_TARGET_DIR/debug/woad-simulation" run --seeds 1..=500 --jobs 2')
 	@$(STEP) 'fault lab' scripts/chaos.sh --profile full $(ARGS)
 
