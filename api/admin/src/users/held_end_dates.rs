@@ -8,8 +8,8 @@ use serde::Serialize;
 use woad_http::Problem;
 use woad_identity::access::Seen;
 use woad_identity::group::ROOT;
-use woad_identity::restore::{self, AnyRole, HeldEndDates, HeldRoleEnds, HeldRoleKey};
-use woad_identity::role::Holder;
+use woad_identity::restore::{self, HeldEndDates, HeldRoleEnds, HeldRoleKey};
+use woad_identity::role::{AnyRole, Holder};
 use woad_identity::step::{NoStep, Step};
 use woad_identity::{Caller, GroupId, RealmId, UserId};
 

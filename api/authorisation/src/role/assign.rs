@@ -9,8 +9,7 @@ use serde_json::json;
 use woad_identity::access::{self, Allowed, Right};
 use woad_identity::app_role::{Assignment, AssignmentKey, Assignments, Catalogues, Proposal, Proposals, RoleName};
 use woad_identity::group::Span;
-use woad_identity::restore::AnyRole;
-use woad_identity::role::Holder;
+use woad_identity::role::{AnyRole, Holder};
 use woad_identity::{Caller, RealmId, UserId, domain};
 
 use crate::find;

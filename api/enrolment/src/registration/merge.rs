@@ -83,7 +83,8 @@ pub fn offer(
         return refuse(MergeError::NoSuchUser);
     }
     group::may_add_member(tx, &realm.key, member, &found.row.groups()?, caller)?;
-    let row = RegistrationRequest { member: member.0.to_vec(), ..found.row };
+    let decided_by = caller.person().map(|user| user.0.to_vec()).unwrap_or_default();
+    let row = RegistrationRequest { decided_by, member: member.0.to_vec(), ..found.row };
     let row = match ask_to_merge(tx, realm, id, row, fresh)? {
         Ok(row) => row,
         Err(error) => return refuse(error.into()),
@@ -114,6 +115,10 @@ pub fn merge(
         return refuse(MergeError::SomebodyElse);
     }
     let allowed = access::may(tx, &realm.key, caller, Right::ActFor(member))?;
+    // The offer is an invitation: since then, its author may have lost a role, or a group may have gained one.
+    if let Some(author) = found.row.decided_by()? {
+        group::may_add_member(tx, &realm.key, member, &found.row.groups()?, &domain::inviter(&realm.key, author))?;
+    }
     if let Err(error) = give(tx, realm, &found.row, member, caller)? {
         return refuse(error);
     }

@@ -74,3 +74,20 @@ fn a_second_application_becomes_a_second_login_once_the_member_says_so() {
     assert_eq!((request.row.status().unwrap(), request.row.account().unwrap()), (RequestStatus::Approved, MIRA));
     assert!(merged(&scene.by(MIRA)).is_err());
 }
+
+#[test]
+fn a_merge_needs_the_permissions_that_its_author_has_now() {
+    use woad_identity::realm::SettingsPatch;
+    use woad_identity::role::{self, Holder, Role};
+
+    use crate::group_request::testing::{CMS, MAX};
+
+    let scene = scene();
+    scene.set(SettingsPatch { registration_groups: Some("cms".into()), ..SettingsPatch::default() });
+    let (id, _) = scene.applicant(&NewRegistration { group: Some(CMS), ..lena() });
+    let (realm, link, max, mira) = (scene.realm_row(), scene.fresh_link(), scene.by(MAX), scene.by(MIRA));
+    scene.decided(|tx| offer(tx, &realm, id, MIRA, &link, &max));
+    scene.decided(|tx| role::grant(tx, &vo(), Role::Administrator, Holder::Group(CMS), None, &Caller::system()));
+    let merged = scene.memory.run(|tx| merge(tx, &realm, &link.token.hash(), &mira));
+    assert!(matches!(merged, Err(raft_store_core::StoreError::Denied(_))), "{merged:?}");
+}

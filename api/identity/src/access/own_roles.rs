@@ -6,8 +6,7 @@ use super::caller::Caller;
 use crate::app_role::{self, Catalogues};
 use crate::group::Memberships;
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::restore::AnyRole;
-use crate::role::{self, Holder, Role};
+use crate::role::{self, AnyRole, Holder, Role};
 use crate::user;
 
 /// Turns a stored end time, in which zero means "never", into one that can be compared.
@@ -92,7 +91,10 @@ pub fn extends_own_role(
         Holder::Group(group) => read.get::<Memberships>(&(realm.clone(), id, group))?.map(|stored| stored.row.ends_ms),
     };
     let Some(holder_ends_ms) = holder_ends_ms else { return Ok(false) };
-    Ok(CurrentRoles::read(read, realm, id)?.is_extended_by(role, expiry(ends_ms).min(expiry(holder_ends_ms))))
+    let (current, new_expiry) = (CurrentRoles::read(read, realm, id)?, expiry(ends_ms).min(expiry(holder_ends_ms)));
+    // A permanent administrator must be able to manage the roles of a group that they happen to be in.
+    let is_permanent = current.expiry_of(&AnyRole::Administrative(Role::Administrator)) == Some(u64::MAX);
+    Ok(!(is_permanent && matches!(holder, Holder::Group(_))) && current.is_extended_by(role, new_expiry))
 }
 
 /// Checks that granting a user a role without an end does not extend the caller's own roles.

@@ -15,8 +15,8 @@ use crate::group::{self, GroupManagers, GroupOf, Groups, GroupsOfUser, MembersOf
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
 use crate::policy::{self, PolicyId, ScopePolicies};
 use crate::refresh::{self, LiveRefresh, RefreshFamilies};
-use crate::restore::{self, AnyRole, HeldEndDates, HeldRoleEnds};
-use crate::role::{self, GivenRoles, Held, Holder, Role};
+use crate::restore::{self, HeldEndDates, HeldRoleEnds};
+use crate::role::{self, AnyRole, GivenRoles, Held, Holder, Role};
 use crate::session::{self, Sessions};
 use crate::token::GrantId;
 use crate::user::{self, CertificateIdentity, DistinguishedName, Provenance, Users};

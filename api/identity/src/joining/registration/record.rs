@@ -129,7 +129,7 @@ pub struct RegistrationRequest {
     /// A member who may be the same person, and was asked to say so.
     #[prost(bytes = "vec", tag = "21")]
     pub member: Vec<u8>,
-    /// The member who decided; empty: nobody yet, an operator, or a program.
+    /// The member who decided, or offered to merge it; empty: nobody yet, an operator, or a program.
     #[prost(bytes = "vec", tag = "22")]
     pub decided_by: Vec<u8>,
     /// The account at a provider with which they came.

@@ -3,6 +3,7 @@
 use raft_store_core::{Abort, Read, Table, Tx, TxDecision};
 use serde_json::json;
 
+use super::any::AnyRole;
 use super::drop::drop_given;
 use super::held::{self, directly};
 use super::kind::{Holder, Role};
@@ -11,7 +12,6 @@ use crate::access::{self, Caller, Right};
 use crate::domain_error::{Class, Refusal};
 use crate::group::{self, ManagerError};
 use crate::ids::{GroupId, RealmId, UserId};
-use crate::restore::AnyRole;
 use crate::user::{self, Authority, StatusError};
 use crate::{Decided, refuse};
 

@@ -4,6 +4,7 @@
 //! before 0.3 keep them: `administrator` and `reader` in the person's record, managers of groups in a table of their own. All
 //! others are [`GivenRoles`].
 
+mod any;
 mod change;
 mod drop;
 mod for_ever;
@@ -14,6 +15,7 @@ mod record;
 #[cfg(test)]
 mod tests;
 
+pub use any::AnyRole;
 pub use change::{MAX_OF_GROUPS, MAX_OF_HOLDER, MAX_OVER_GROUP, RoleError, grant, withdraw};
 pub(crate) use change::{forget_group, has_for_ever, purge};
 pub(crate) use drop::drop_given;

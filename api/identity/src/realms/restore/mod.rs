@@ -110,7 +110,7 @@ pub use restriction::{
 };
 pub use retention::keep_audit_events;
 pub use rewrite::LOGIN;
-pub use role_ends::{AnyRole, HeldRoleEnd, HeldRoleEnds, HeldRoleKey, apply_held_role_end, drop_held_role_end};
+pub use role_ends::{HeldRoleEnd, HeldRoleEnds, HeldRoleKey, apply_held_role_end, drop_held_role_end};
 pub use scrub::{ScrubSummary, Scrubbed, scrub_steps, scrub_summary};
 pub use scrub_renew::{FreshSecrets, fresh_secrets, give_password, note_scrub, password_steps, renew};
 pub use scrub_stays::Stays;

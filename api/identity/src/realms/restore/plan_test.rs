@@ -14,6 +14,7 @@ use crate::ids::{InvitationId, ManagerId, RealmId, RequestId};
 use crate::invitation::{Invitation, Invitations};
 use crate::realm::{self, RealmPatch, SettingsPatch};
 use crate::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
+use crate::role::AnyRole;
 use crate::rules::{UsageRule, UsageRules};
 use crate::session::testing::person;
 use crate::settings::{self, BackupSchedule};

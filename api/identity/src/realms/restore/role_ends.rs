@@ -4,9 +4,7 @@
 //! role never lasts longer than the last state allowed: a restore must not make a temporary administrator permanent.
 //! With `--leave-out` no extension is kept, since it may be an intruder's.
 
-use std::fmt;
-
-use raft_store_core::{Abort, Key, KeyReader, KeyWriter, Level, Read, Stored, Table, TableId, Tx, TxDecision, View};
+use raft_store_core::{Abort, Level, Read, Stored, Table, TableId, Tx, TxDecision, View};
 use serde_json::json;
 
 use super::end_dates::HeldError;
@@ -16,43 +14,8 @@ use super::walk::Walk;
 use crate::access::{self, Allowed, Caller, Right};
 use crate::app_role::{Assignment, Assignments, RoleName};
 use crate::ids::{RealmId, UserId};
-use crate::role::{self, GivenRole, GivenRoles, Holder, Role};
+use crate::role::{self, AnyRole, GivenRole, GivenRoles, Holder, Role};
 use crate::{Decided, refuse, tables, user};
-
-/// A role of either kind.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum AnyRole {
-    /// A role in Woad itself.
-    Administrative(Role),
-    /// A role of an application.
-    Application(RoleName),
-}
-
-impl fmt::Display for AnyRole {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Administrative(role) => role.fmt(f),
-            Self::Application(role) => role.fmt(f),
-        }
-    }
-}
-
-impl Key for AnyRole {
-    fn write(&self, to: &mut KeyWriter) {
-        match self {
-            Self::Administrative(role) => (1_u8, *role).write(to),
-            Self::Application(role) => (2_u8, role.clone()).write(to),
-        }
-    }
-
-    fn read(from: &mut KeyReader<'_>) -> Result<Self, Abort> {
-        match u8::read(from)? {
-            1 => Role::read(from).map(Self::Administrative),
-            2 => RoleName::read(from).map(Self::Application),
-            _ => Err(Abort::corrupt("kind of a role")),
-        }
-    }
-}
 
 /// The held end date of a role. Times are cluster time in ms.
 #[derive(Clone, Copy, PartialEq, Eq, prost::Message)]
