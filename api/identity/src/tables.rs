@@ -123,7 +123,8 @@ tables! {
         [List(policies::exchange_policy)], Rewrite(rewrite::exchange_policy), Unrelated;
     136 USED_ASSERTIONS: client::used_assertion::UsedAssertions => Nobody, [KeepLatest], Omit, Unrelated;
     131 DEVICE_CODES: device::DeviceCodes => Ending, [End], Omit, Unrelated;
-    132 CLIENT_OWNERS: client::registration::ClientOwners => Removed(2, client::registration::purge),
+    // Releasing a client may rewrite its whole record, so only a few fit into one log entry.
+    132 CLIENT_OWNERS: client::registration::ClientOwners => Removed(25, client::registration::purge),
         [Repeat], Keep, OmittedForUsers;
     // Removed or handed to another owner with the row of `CLIENT_OWNERS`.
     133 REGISTRATIONS: client::registration::Registrations => Stays, [Hold(hold::REGISTRATIONS)], Keep, Unrelated;

@@ -49,7 +49,7 @@ pub(super) fn redirects(all: &[String], _: &Realm) -> Verdict {
 }
 
 pub(super) fn lockable(fields: &[String], _: &Realm) -> Verdict {
-    let are_known = fields.iter().all(|field| super::registration::locks::is_lockable(field));
+    let are_known = fields.iter().all(|field| super::locks::is_lockable(field));
     must(fields.len() <= MAX_LIST && are_known, "names of fields that owners can set, such as scope or redirect_uris")
 }
 

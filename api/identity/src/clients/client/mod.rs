@@ -12,6 +12,7 @@ mod key_set;
 mod kinds;
 mod lifecycle;
 mod limits;
+mod locks;
 mod object;
 mod patch;
 mod proof_patch;

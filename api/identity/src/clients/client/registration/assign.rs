@@ -64,13 +64,14 @@ pub fn add_owner(
         return refuse(OwnerError::NoSuchUser);
     }
     let owners = owner::owners(tx, realm, id)?;
-    if owners.contains(&person) {
+    if owner::accountable_owners(tx, realm, id)?.contains(&person) {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
-    if owners.len() >= MAX_OWNERS {
+    let is_new = !owners.contains(&person);
+    if is_new && owners.len() >= MAX_OWNERS {
         return refuse(OwnerError::TooManyOwners);
     }
-    if owner::has_enough(tx, realm, person)? {
+    if is_new && owner::has_enough(tx, realm, person)? {
         return refuse(OwnerError::TooManyClients);
     }
     owner::own(tx, realm, id, person)?;

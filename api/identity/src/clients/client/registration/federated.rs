@@ -7,7 +7,7 @@ use super::metadata::Metadata;
 use super::record::{Registration, Registrations};
 use super::register::{Registered, RegistrationError};
 use super::{DAY_MS, UNUSED_MS, rate};
-use super::{locks, sector};
+use super::{locked_values, sector};
 use crate::access::{Allowed, Caller};
 use crate::client::create::make;
 use crate::client::{
@@ -70,7 +70,7 @@ fn described(
         return Ok(Err(InvalidClient { field: "token_endpoint_auth_method", why: "private_key_jwt" }.into()));
     }
     if old.is_some() {
-        locks::keep_all(&row, &mut fields);
+        locked_values::keep_all(&row, &mut fields);
         return Ok(fields.apply(&mut row, &realm.row, tx.level())?.map(|()| row).map_err(Into::into));
     }
     Ok(match make(tx, realm, &NewClient { id: member.id.clone(), fields, dynamically_registered: true }, fresh)? {

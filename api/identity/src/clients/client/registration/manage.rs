@@ -6,7 +6,7 @@ use subtle::ConstantTimeEq;
 
 use super::record::registration;
 use super::register::{Fresh, Registered, RegistrationError};
-use super::{MAX_OWNERS, Metadata, locks, owner, provenance, rate, sector};
+use super::{MAX_OWNERS, Metadata, locked_values, owner, provenance, rate, sector};
 use crate::access::{self, Allowed, Caller, Right};
 use crate::client::lifecycle::difference;
 use crate::client::{self, AuthMethod, Client, ClientObject, Clients, InvalidClient, secret};
@@ -118,7 +118,7 @@ fn updated(
         Ok(fields) => fields,
         Err(refused) => return Ok(Err(refused)),
     };
-    locks::keep_omitted(old, metadata, &mut fields);
+    locked_values::keep_omitted(old, metadata, &mut fields);
     let mut client = old.clone();
     if let Err(invalid) = fields.apply(&mut client, &realm.row, tx.level())? {
         return Ok(Err(invalid.into()));
@@ -128,7 +128,7 @@ fn updated(
         provenance::record_administrator_update(tx, &realm.row, stored, &fields, &mut client)?;
         return Ok(Ok((client, refused_scopes)));
     }
-    let checked = provenance::record_owner_update(tx.level(), (&realm.row, &known), old, &mut client)?
+    let checked = provenance::record_owner_update(tx, (&realm.row, &known), old, &mut client)?
         .and_then(|()| sector::enforce(tx, (&realm.key, managed.id), Some(old), &client));
     Ok(checked.map(|()| (client, refused_scopes)).map_err(Into::into))
 }
@@ -231,13 +231,14 @@ pub fn redeem(
     };
     let client = client::object(managed.id, &stored.row)?;
     let owners = owner::owners(tx, realm, managed.id)?;
-    if owners.contains(&person) {
+    if owner::accountable_owners(tx, realm, managed.id)?.contains(&person) {
         return Ok(TxDecision::NoWrite(Ok(client)));
     }
-    if owners.len() >= MAX_OWNERS {
+    let is_new = !owners.contains(&person);
+    if is_new && owners.len() >= MAX_OWNERS {
         return refuse(RegistrationError::TooManyOwners);
     }
-    if owner::has_enough(tx, realm, person)? {
+    if is_new && owner::has_enough(tx, realm, person)? {
         return refuse(RegistrationError::TooManyClients);
     }
     owner::own(tx, realm, managed.id, person)?;

@@ -5,9 +5,9 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use super::scopes::{self, Chosen};
-use super::{RegistrationError, locks, sector};
+use super::{RegistrationError, sector};
 use crate::client::{
-    AuthMethod, Client, ClientPatch, GrantType, InvalidClient, ResponseType, SIGNED_USERINFO_SINCE, uris,
+    AuthMethod, Client, ClientPatch, GrantType, InvalidClient, ResponseType, SIGNED_USERINFO_SINCE, locks, uris,
 };
 use crate::discovery;
 use crate::realm::Realm;

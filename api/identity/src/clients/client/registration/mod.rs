@@ -11,7 +11,7 @@
 mod assign;
 mod federated;
 mod life;
-pub(super) mod locks;
+mod locked_values;
 mod manage;
 mod metadata;
 mod owner;

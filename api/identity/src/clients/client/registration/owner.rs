@@ -1,6 +1,6 @@
 //! People who own clients.
 
-use raft_store_core::{Abort, Read, Stored, Tx};
+use raft_store_core::{Abort, Level, Read, Stored, Tx};
 
 use super::IDLE_MS;
 use super::record::{
@@ -27,6 +27,9 @@ pub(crate) fn owners(read: &impl Read, realm: &RealmId, client: &ClientId) -> Re
 
 /// The owners on whose behalf a client may get tokens for itself: all but those who only approved it.
 pub(crate) fn accountable_owners(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<Vec<UserId>, Abort> {
+    if !are_there(read) {
+        return Ok(Vec::new());
+    }
     let all = read.all::<OwnersOfClient>(&(realm.clone(), client.clone()))?;
     Ok(all.into_iter().filter(|owner| !owner.row.by_consent).map(|owner| owner.key.2).collect())
 }
@@ -50,7 +53,7 @@ pub(super) fn own(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId, user: Use
 }
 
 fn put(tx: &mut Tx<'_>, (realm, client): (&RealmId, &ClientId), user: UserId, by_consent: bool) -> Result<(), Abort> {
-    let row = ClientOwner { since_ms: tx.now().0, by_consent: by_consent && tx.level() >= super::provenance::SINCE };
+    let row = ClientOwner { since_ms: tx.now().0, by_consent: by_consent && tx.level() >= Level::RELEASE_0_4 };
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<ClientOwners>((realm.clone(), client.clone(), user), row)?;
     Ok(())
@@ -93,6 +96,15 @@ pub(super) fn answer_for(tx: &mut Tx<'_>, client: &Stored<Clients>, user: UserId
 /// Takes a client from an owner. One that a person registered and nobody owns any more goes when nobody uses it; for one that
 /// others own, another owner answers.
 pub(crate) fn release(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId, user: UserId) -> Result<(), Abort> {
+    // With the registration access token they could replace the credentials, and use the other owners' permissions.
+    if let Some(Stored { key, mut row, .. }) = tx.get::<Clients>(&(realm.clone(), client.clone()))?
+        && !row.owner_scope.is_empty()
+        && accountable_owners(tx, realm, client)?.contains(&user)
+    {
+        (row.registration_access_token_hash, row.previous_registration_token_hash) = (Vec::new(), Vec::new());
+        // Cannot fail with `Taken`: the table has no unique index.
+        let _ = tx.put::<Clients>(key, row)?;
+    }
     tx.delete::<ClientOwners>(&(realm.clone(), client.clone(), user))?;
     let registered = registration(tx, realm, client)?.filter(|row| !row.registered_by.is_empty());
     let Some(registered) = registered else { return Ok(()) };

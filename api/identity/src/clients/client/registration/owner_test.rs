@@ -162,6 +162,8 @@ fn approving_an_orphaned_client_does_not_revive_its_own_tokens() {
     });
     assert_eq!(client.scene.store.look(|view| owners(view, &vo(), &client.id)).unwrap(), [BEN]);
     assert_eq!(client.own_scopes(), None);
+    client.add_owner(BEN);
+    assert_eq!(client.own_scopes().unwrap(), DATA);
 }
 
 #[test]
@@ -211,8 +213,28 @@ fn pairwise_subjects_reach_a_client_only_through_the_host_of_its_sector() {
         assert_eq!(client.update(&json!({"redirect_uris": [uri]})), Err("redirect_uris"));
     }
     assert!(!client.scene.active(&earlier), "joining a sector revokes earlier grants");
+    let mut logout = pairwise("https://shop.example/a");
+    logout["backchannel_logout_uri"] = json!("https://other.example/logout");
+    assert_eq!(client.update(&logout), Err("backchannel_logout_uri"));
     let mut device = pairwise("https://shop.example/a");
     device["grant_types"] = json!(["urn:ietf:params:oauth:grant-type:device_code"]);
     assert_eq!(client.update(&device), Err("grant_types"));
     assert!(add(&client.scene, &device, &nobody()).is_err());
+}
+
+#[test]
+fn the_registration_token_does_not_help_an_owner_who_is_blocked_or_removed() {
+    let scene = Fixture::scene();
+    let registered = add(&scene, &web_with(&service(DATA)), &signed_in(&scene, ANNA)).unwrap();
+    let client = Fixture::new(scene, registered.id);
+    let update =
+        |scope| change(&client.scene, &client.id, Some(&registered.token), &service(scope), &nobody()).map(drop);
+    client.administer(json!({"scope": "storage.read:/data compute.read"}));
+    let earlier = client.scene.token(client.id.as_str());
+    set_active(&client.scene, ANNA, false);
+    update("compute.read").unwrap();
+    assert!(!client.scene.active(&earlier));
+    update(DATA).unwrap();
+    client.remove_anna();
+    assert_eq!(update(DATA), Err(RegistrationError::Unproved));
 }

@@ -2,8 +2,8 @@
 
 use raft_store_core::{Abort, Level, Read, Stored};
 
-use super::{locks, owner, scopes};
-use crate::client::{Client, ClientPatch, Clients, InvalidClient};
+use super::{owner, scopes};
+use crate::client::{Client, ClientPatch, Clients, InvalidClient, locks};
 use crate::realm::Realm;
 use crate::realm_scope::KnownScope;
 use crate::scope::{Held, ScopeList};
@@ -13,7 +13,7 @@ pub(super) const SINCE: Level = Level::RELEASE_0_4;
 
 /// Checks an update by an owner or by the holder of the registration access token, and notes the scopes that they chose.
 pub(super) fn record_owner_update(
-    level: Level,
+    read: &impl Read,
     (realm, known): (&Realm, &[KnownScope]),
     old: &Client,
     new: &mut Client,
@@ -24,12 +24,17 @@ pub(super) fn record_owner_update(
         let why = "only an administrator can add client_credentials to a client with scopes that are not open to registration";
         return Ok(Err(InvalidClient { field: locks::GRANT_TYPES, why }));
     }
-    if level >= SINCE {
+    if read.level() >= SINCE {
         let exempt = if gains_own_tokens { ScopeList::default() } else { old.scopes_by_origin()?.1 };
         let exempt = Held::new(&exempt, &realm.path_scopes);
         new.owner_scope = held.iter().filter(|scope| !exempt.allow(scope)).cloned().collect::<ScopeList>().to_string();
+        // Without a chosen scope the owners are no longer checked, which would revive the tokens of a blocked one.
+        if new.owner_scope.is_empty() && !old.owner_scope.is_empty() {
+            new.status_changed_revision = read.revision().0;
+        }
     }
-    Ok(locks::check(old, new))
+    Ok(locks::first_violation(old, new)
+        .map_or(Ok(()), |field| Err(InvalidClient { field, why: InvalidClient::LOCKED })))
 }
 
 /// Notes an administrator's update in `new`, unless `patch` sets the locks or the owners' scopes itself.

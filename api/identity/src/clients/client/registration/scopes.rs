@@ -2,9 +2,8 @@
 
 use raft_store_core::Abort;
 
-use super::locks;
 use crate::client::patch::scope_list;
-use crate::client::{Client, InvalidClient};
+use crate::client::{Client, InvalidClient, locks};
 use crate::realm::Realm;
 use crate::realm_scope::KnownScope;
 use crate::scope::system::{Power, SYSTEM_SCOPES};

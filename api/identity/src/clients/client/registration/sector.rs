@@ -36,6 +36,11 @@ pub(super) fn enforce(
     {
         return Err(InvalidClient { field: "redirect_uris", why: InvalidClient::OUTSIDE_SECTOR });
     }
+    let logout_uri = &new.backchannel_logout_uri;
+    let is_new = !logout_uri.is_empty() && known.is_none_or(|known| known.backchannel_logout_uri != *logout_uri);
+    if is_new && !host(logout_uri).is_some_and(|host| hosts.contains(&host)) {
+        return Err(InvalidClient { field: "backchannel_logout_uri", why: InvalidClient::OUTSIDE_SECTOR });
+    }
     let is_added = |grant| new.may_use(grant) && !known.is_some_and(|known| known.may_use(grant));
     if [GrantType::DeviceCode, GrantType::Password, GrantType::TokenExchange].into_iter().any(is_added) {
         let why = "only an administrator can combine pairwise subjects with a grant that uses no redirect URI";
