@@ -204,6 +204,8 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
                     let [rule, matching, scopes, description] =
                         ["rule", "matching", "scopes", "description"].map(|name| cell(policy, name));
                     let scopes = if scopes == "-" { "all".to_owned() } else { scopes };
+                    let blocks_parents = policy.get("block_parents").is_some();
+                    let matching = if blocks_parents { format!("{matching} and parents") } else { matching };
                     vec![cell(policy, "id"), rule, whom(policy, &names), scopes, matching, description]
                 };
                 let rows: Vec<_> = list(answer, "scope_policies").iter().map(row).collect();

@@ -61,7 +61,7 @@ pub const WEAKNESSES: [(&str, &str, &str); 11] = [
     (
         "local-password",
         "The user has a local password, which bypasses their identity provider.",
-        "Remove the password through SCIM, or allow it: woadctl idm update --local-passwords true.",
+        "Remove the password at /scim/v2/Users, or allow it: woadctl idm update --local-passwords true.",
     ),
 ];
 

@@ -99,7 +99,7 @@ group-page-not-above = { $name } ist noch nicht in der Gruppe darüber. Fragen S
 group-page-not-longer = { $name } kann nicht länger bleiben als in der Gruppe darüber. Zuerst muss der letzte Tag dort geändert werden.
 group-page-not-over = { $name }: Dieser Tag ist vorbei, oder die Mitgliedschaft in der Gruppe darüber endet vorher.
 group-page-not-many = { $name } ist in zu vielen Gruppen.
-group-page-not-outranked = { $name }: Diese Gruppe verleiht Rechte, daher entscheidet nur die Administration, wer darin ist.
+group-page-not-outranked = { $name }: Diese Gruppe verleiht Rechte, daher entscheidet nur die Administration, wer darin ist. Eigene Rechte kann niemand verlängern.
 
 group-page-add-title = Wer soll in { $group } sein?
 group-page-add-above = Sie kommen auch in { $group }, wenn sie dort noch nicht sind.

@@ -99,7 +99,7 @@ group-page-not-above = { $name } is not in the group above yet. Ask whoever look
 group-page-not-longer = { $name } can't stay longer than in the group above. The last day there comes first.
 group-page-not-over = { $name }: this day has passed, or the membership in the group above ends before.
 group-page-not-many = { $name } is in too many groups.
-group-page-not-outranked = { $name }: this group gives rights, so only an administrator can change who is in it.
+group-page-not-outranked = { $name }: this group gives rights, so only an administrator can change who is in it. Nobody can extend their own rights.
 
 group-page-add-title = Who should be in { $group }?
 group-page-add-above = They come into { $group } as well, if they are not in it yet.

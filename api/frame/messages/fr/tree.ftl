@@ -99,7 +99,7 @@ group-page-not-above = { $name } n’est pas encore dans le groupe parent. Adres
 group-page-not-longer = { $name } ne peut pas rester plus longtemps que dans le groupe parent, où le dernier jour vient plus tôt.
 group-page-not-over = { $name } : ce jour est passé, ou l’adhésion au groupe parent prend fin avant.
 group-page-not-many = { $name } est dans trop de groupes.
-group-page-not-outranked = { $name } : ce groupe donne des droits ; seul un administrateur peut en changer les membres.
+group-page-not-outranked = { $name } : ce groupe donne des droits ; seul un administrateur peut en changer les membres. Personne ne peut prolonger ses propres droits.
 
 group-page-add-title = Qui ajouter à { $group } ?
 group-page-add-above = Ces personnes entrent aussi dans { $group }, si elles n’y sont pas encore.

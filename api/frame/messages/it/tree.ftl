@@ -99,7 +99,7 @@ group-page-not-above = { $name } non fa ancora parte del gruppo superiore. Si ri
 group-page-not-longer = { $name } non può restare più a lungo che nel gruppo superiore, dove l’ultimo giorno viene prima.
 group-page-not-over = { $name }: questo giorno è passato, oppure l’appartenenza al gruppo superiore scade prima.
 group-page-not-many = { $name } fa parte di troppi gruppi.
-group-page-not-outranked = { $name }: questo gruppo dà dei diritti, perciò solo un amministratore può cambiarne i membri.
+group-page-not-outranked = { $name }: questo gruppo dà dei diritti, perciò solo un amministratore può cambiarne i membri. Nessuno può prolungare i propri diritti.
 
 group-page-add-title = Chi aggiungere a { $group }?
 group-page-add-above = Entrano anche in { $group }, se non ne fanno ancora parte.

@@ -46,7 +46,7 @@ pub enum InvalidPolicy {
     )]
     AttributeTooEarly,
     /// `block_parents` is set in a policy that denies no paths.
-    #[error("block_parents applies only to a policy with the rule DENY and the matching PATH")]
+    #[error("block_parents applies only to a policy with the rule DENY and the matching PATH: set it to false")]
     BlockParents,
     /// Nodes of 0.3 would ignore `block_parents`.
     #[error("block_parents can be set once the cluster's upgrade is finalised: run `woadctl upgrade finalise`")]

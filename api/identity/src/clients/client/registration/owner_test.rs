@@ -238,3 +238,11 @@ fn the_registration_token_does_not_help_an_owner_who_is_blocked_or_removed() {
     client.remove_anna();
     assert_eq!(update(DATA), Err(RegistrationError::Unproved));
 }
+
+#[test]
+fn resending_a_registration_keeps_a_scope_that_an_administrator_narrowed() {
+    let registration = service("openid storage.read:/data");
+    let client = Fixture::registered(&registration);
+    client.administer(json!({"scope": "openid storage.read:/data/public"}));
+    assert_eq!(client.update(&registration).unwrap().scope, "openid storage.read:/data/public");
+}

@@ -60,11 +60,15 @@ pub(super) fn choose(
         return Ok(Ok(Chosen { given: if held.is_empty() { possible } else { held }, refused: ScopeList::default() }));
     };
     let possible = Held::new(&possible, &realm.path_scopes);
-    let (given, refused): (Vec<Scope>, Vec<Scope>) =
+    let (mut given, refused): (Vec<Scope>, Vec<Scope>) =
         asked.into_iter().cloned().partition(|scope| possible.allow(scope));
+    // A client that still requests a scope which an administrator has narrowed keeps the narrower one.
+    let refused: ScopeList = refused.into_iter().collect();
+    let wider = Held::new(&refused, &realm.path_scopes);
+    given.extend(held.iter().filter(|scope| wider.allow(scope)).cloned());
     if given.is_empty() {
         let why = "only an operator can give these to a client";
         return Ok(Err(InvalidClient { field: "scope", why }));
     }
-    Ok(Ok(Chosen { given: given.into_iter().collect(), refused: refused.into_iter().collect() }))
+    Ok(Ok(Chosen { given: given.into_iter().collect(), refused }))
 }
