@@ -36,6 +36,17 @@ fn look_of(page: &Page) -> Result<(u16, String)> {
     Ok((answer.status, body))
 }
 
+/// The seconds that a throttled attempt is told to wait, and its [`look_of`] without that countdown.
+async fn throttled_attempt(world: &World, person: &Person, password: &str) -> Result<(u32, (u16, String))> {
+    let (status, body) = look_of(&attempt(world, world.browser(), &person.user_name, password).await?)?;
+    let (before, rest) = body.split_once("Try again in ").context("the attempt was not throttled")?;
+    let (countdown, after) = rest.split_once('.').context("the countdown has no end")?;
+    // One unit may be written as a word.
+    let count = countdown.split_whitespace().next().and_then(|number| number.parse().ok()).unwrap_or(1);
+    let unit = if countdown.contains("minute") { 60 } else { 1 };
+    Ok((count * unit, (status, format!("{before}{after}"))))
+}
+
 /// Passwords hashed for comparison, at all nodes so far.
 async fn compared(world: &World) -> Result<u64> {
     let mut sum = 0;
@@ -104,8 +115,10 @@ async fn a_thousand_guesses_at_three_nodes_are_one_stream_and_lock_no_known_devi
         (compared(&world).await.ok()? > counted).then_some(())
     };
     eventually("the delay is over", DELAY, locked_again).await?;
-    let wrong = look_of(&attempt(&world, world.browser(), &person.user_name, "another guess").await?)?;
-    let right = look_of(&attempt(&world, world.browser(), &person.user_name, PASSWORD).await?)?;
+    let (wait_before, wrong) = throttled_attempt(&world, &person, "another guess").await?;
+    let (wait, right) = throttled_attempt(&world, &person, PASSWORD).await?;
+    let (wait_after, _) = throttled_attempt(&world, &person, "a last guess").await?;
+    ensure!((wait_after..=wait_before).contains(&wait), "the right password changes the countdown");
     ensure!(wrong == right, "a locked account tells: {wrong:?} {right:?}");
 
     ensure!(signs_in(&world, &mut own, &person).await?, "the owner's own device is locked out");
