@@ -13,7 +13,8 @@ pub const TARGET: Target = Target {
     rounds: 20_000,
 };
 
-/// What a storage makes of a path: decoded as often as it changes, backslash as slash, parameters cut off, steps taken.
+/// What a storage makes of a path: backslash as slash, parameters cut off, steps taken, names decoded. With `decode`, the whole
+/// path is first decoded as often as it changes.
 fn resolved(path: &str, decode: bool) -> Vec<String> {
     let mut text = path.to_owned();
     for next in std::iter::successors(decode.then(|| decoded(path)), |text| Some(decoded(text))) {
@@ -27,13 +28,13 @@ fn resolved(path: &str, decode: bool) -> Vec<String> {
         match segment.split(';').next().unwrap_or_default() {
             "" | "." => {}
             ".." => drop(out.pop()),
-            name => out.push(name.to_owned()),
+            name => out.push(decoded(name)),
         }
     }
     out
 }
 
-fn decoded(text: &str) -> String {
+pub(super) fn decoded(text: &str) -> String {
     let bytes = text.as_bytes();
     let (mut out, mut at) = (Vec::new(), 0);
     while at < bytes.len() {

@@ -3,6 +3,7 @@
 use woad_identity::fuzz::{Matching, Rule, policy_matches};
 use woad_identity::scope::{Held, Scope, ScopeList, canonical};
 
+use super::path_scope::decoded;
 use crate::Target;
 
 /// See [`target`].
@@ -21,7 +22,11 @@ pub fn target(data: &[u8]) {
     let Ok(asked) = Scope::parse(asked).and_then(|asked| canonical(&asked, &[])) else { return };
     for rule in [Rule::Permit, Rule::Deny] {
         let equal = policy_matches(Matching::Equal, rule, of_policy, &asked);
-        assert!(equal != Some(true) || Scope::parse(of_policy).and_then(|scope| canonical(&scope, &[])).as_ref() == Ok(&asked));
+        let name = |scope: &Scope| {
+            let text = scope.as_str();
+            if text.contains(":/") { decoded(text.strip_suffix('/').unwrap_or(text)) } else { text.to_owned() }
+        };
+        assert!(equal != Some(true) || Scope::parse(of_policy).is_ok_and(|scope| name(&scope) == name(&asked)));
         let _ = policy_matches(Matching::Regexp, rule, of_policy, &asked);
     }
     let path = policy_matches(Matching::Path, Rule::Permit, of_policy, &asked);
