@@ -3,7 +3,7 @@
 //! The responses are older than the next election, so they must not confirm any read. The workload is stopped: an entry
 //! appended after the cut would never be acknowledged, and the leader would have nothing to misattribute.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
 use futures::future::try_join_all;
@@ -40,23 +40,35 @@ const READ_INTERVAL: Duration = Duration::from_millis(50);
 const MOST_READS: usize = 100;
 /// Time without a new entry before a round begins.
 const IDLE: Duration = Duration::from_secs(1);
+/// Earliest starts of the drain, counted from the cut. A leader that has lost its quorum sends no heartbeats from 0.8 s to 2.4 s
+/// (openraft's `quorum_loss_probe_interval`), so only the later drain meets heartbeats to which it could be misattributed.
+const DRAIN_STARTS: [Duration; 2] = [Duration::ZERO, Duration::from_millis(2_500)];
 /// Rounds in which to produce the fault. One fails if the leader changes before the cut, or appends an entry that no follower
 /// accepts any more.
 const ROUNDS: usize = 5;
 
 async fn play(act: &mut Act) -> Result<()> {
     act.pause_traffic().await;
-    for round in 1..=ROUNDS {
-        wait_until_idle(act).await?;
-        let was_exercised = play_round(act).await?;
-        act.world.middles.iter().for_each(Middle::restore_callers);
-        if was_exercised {
-            act.activated(1);
-            act.note(format!("in round {round}"));
-            break;
+    for drain_start in DRAIN_STARTS {
+        if !play_until_exercised(act, drain_start).await? {
+            return Ok(());
         }
     }
+    act.activated(1);
     Ok(())
+}
+
+async fn play_until_exercised(act: &mut Act, drain_start: Duration) -> Result<bool> {
+    for round in 1..=ROUNDS {
+        wait_until_idle(act).await?;
+        let was_exercised = play_round(act, drain_start).await?;
+        act.world.middles.iter().for_each(Middle::restore_callers);
+        if was_exercised {
+            act.note(format!("in round {round}"));
+            return Ok(true);
+        }
+    }
+    Ok(false)
 }
 
 /// Waits until all nodes have applied the same entry and no other has followed. A job whose write spoiled one round repeats it at
@@ -77,7 +89,7 @@ async fn wait_until_idle(act: &mut Act) -> Result<()> {
 }
 
 /// Returns whether the response to the old leader's last entry reached it after its successor had revoked a token.
-async fn play_round(act: &mut Act) -> Result<bool> {
+async fn play_round(act: &mut Act, drain_start: Duration) -> Result<bool> {
     let leader = act.world.leader().await?;
     let followers = act.others(leader);
     let follower = *followers.first().context("no follower")?;
@@ -109,6 +121,7 @@ async fn play_round(act: &mut Act) -> Result<bool> {
         proxy(act, leader)?.drop_requests(address(*follower).into());
         proxy(act, *follower)?.drop_requests(address(leader).into());
     }
+    let cut = Instant::now();
     act.world.cluster.leader(&followers).await.must("I14", "another leader")?;
 
     let revoke = async || {
@@ -116,6 +129,7 @@ async fn play_round(act: &mut Act) -> Result<bool> {
         (act.book().wrote(follower, span, &response) == Known::Done).then_some(span)
     };
     let revoked = eventually("the token is revoked", heals(), revoke).await.must("I14", "without the old leader")?.0;
+    act.hold(drain_start.saturating_sub(cut.elapsed())).await;
     let old_leader = act.node(leader)?;
     let last_entry = old_leader.figure("last_log").await?;
     let had_backlog = old_leader.figure("applied").await? < last_entry;
