@@ -7,9 +7,9 @@ RUN  := scripts/run.sh
 STEP := scripts/run.sh -s
 # For the programs that recipes start: the words of env.sh, expanded by run.sh's shell.
 SH   := scripts/run.sh bash -euc
-# One choice of packages for the demo and the tests: with another one, cargo chooses other features of dependencies and
-# compiles them again.
-BUILD := cargo build --locked --workspace
+# All development builds select the same features of dependencies, so that cargo compiles these once. The examples are small,
+# and enable the features of dev-dependencies as tests do.
+BUILD := cargo build --locked --workspace --examples
 # What people install is built alone: with the whole workspace it would have what the simulation needs (docs/adr/0016).
 RELEASE := cargo build --locked --release -p woad -p woadctl
 
@@ -56,11 +56,10 @@ providers: ## the tests with directories and providers; from their results, the 
 	-@WOAD_REQUIRE_ALL=1 $(MAKE) test ARGS="-E '$$(python3 scripts/providers.py filter)'"
 	@python3 scripts/providers.py write target/nextest/default/junit.xml
 
-# Naming a test selects the same features as `make test`, so that its build is reused.
 .PHONY: chaos
 chaos: ## 500 seeds of the simulation, then the full fault matrix, as root; ARGS='--only F02,F08' or '--list': the matrix alone
 	@$(STEP) 'set-up' scripts/setup.sh test
-	@$(STEP) 'build the laboratories and the programs under test' $(BUILD) --bins --test quick
+	@$(STEP) 'build the laboratories and the programs under test' $(BUILD) --bins
 	@$(if $(ARGS),,$(STEP) 'simulation' $(SH) 'exec "$$CARGO_TARGET_DIR/debug/woad-simulation" run --seeds 1..=500 --jobs 2')
 	@$(STEP) 'fault lab' scripts/chaos.sh --profile full $(ARGS)
 
@@ -103,7 +102,7 @@ fuzz: setup-build ## fuzzing guided by coverage; TARGET=name (make fuzz TARGET=l
 .PHONY: mutants
 mutants: ## twenty-two deliberate bugs, each of which a laboratory must catch; ARGS names some of them
 	@$(STEP) 'set-up' scripts/setup.sh test
-	@$(STEP) 'build programs with deliberate bugs' cargo build --locked --workspace --bins --features woad/mutants,woad-simulation/mutants
+	@$(STEP) 'build programs with deliberate bugs' $(BUILD) --bins --features woad/mutants,woad-simulation/mutants
 	@$(SH) 'mkdir -p "$$CARGO_TARGET_DIR/mutants"; cd "$$CARGO_TARGET_DIR/debug"; cp -f woad woadctl woad-simulation woad-chaos ../mutants'
 	@$(STEP) 'mutants' $(SH) 'exec python3 scripts/mutants.py "$$CARGO_TARGET_DIR/mutants" $(ARGS)'
 

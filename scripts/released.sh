@@ -6,7 +6,8 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 # shellcheck source=scripts/env.sh
 . scripts/env.sh
 
-profile=debug programs=(woad) build=(--bin woad)
+# With the examples, cargo selects the features of the Makefile's development builds.
+profile=debug programs=(woad) build=(--workspace --examples --bin woad)
 if [[ $1 == --bench ]]; then
     shift
     profile=release programs=(woad woad-bench-store)
