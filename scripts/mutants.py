@@ -151,7 +151,7 @@ def noted(text, case):
 def main(programs, wanted):
     everything = names(SOURCE.read_text())
     cases = [*simulated(SIMULATED.read_text()), *played(PLAYED.read_text())]
-    unknown = sorted({case.name for case in cases} - set(everything))
+    unknown = sorted(({case.name for case in cases} | wanted) - set(everything))
     if unknown:
         sys.exit(f"mutants: no such bug: {', '.join(unknown)}")
     laboratories, bad, started = Laboratories(programs), 0, time.monotonic()
@@ -174,7 +174,7 @@ def main(programs, wanted):
                 SIMULATED.write_text(noted(SIMULATED.read_text(), found))
                 verdict = f"caught by another seed than {case.arguments[1]}, which is noted"
             print(f"{name:<30} {what:<38} {time.monotonic() - since:>7.1f}  {verdict}", flush=True)
-    print(f"{len(everything)} bugs, {bad} not caught, {time.monotonic() - started:.0f} s", flush=True)
+    print(f"{len(wanted or everything)} bugs, {bad} not caught, {time.monotonic() - started:.0f} s", flush=True)
     return 1 if bad else 0
 
 
