@@ -30,8 +30,6 @@ const PREFACE: usize = 24;
 const HEADER: usize = 9;
 const DATA: u8 = 0;
 const PING: u8 = 6;
-/// Frames of bulk are full or nearly so; those of a log that trickles are not.
-const BULK: usize = 8 * 1024;
 /// Pieces held back on one connection.
 const PIECES: usize = 1024;
 
@@ -83,9 +81,8 @@ impl ClientCertVerifier for Anybody {
 /// What is done to what passes.
 #[derive(Debug, Default)]
 struct Will {
-    /// In how many bulky frames of requests a letter is still to be changed, and of which word.
-    change: Mutex<(usize, Vec<u8>)>,
-    changed: AtomicUsize,
+    /// The word that is corrupted in requests; empty for none.
+    corrupted_word: Mutex<Vec<u8>>,
     /// Answers are read and not passed on.
     swallow: AtomicBool,
     swallowed: AtomicUsize,
@@ -103,17 +100,14 @@ impl Will {
         self.callers().get(&caller).cloned().unwrap_or_default()
     }
 
-    fn change(&self, payload: &mut [u8]) {
-        let mut change = self.change.lock().unwrap_or_else(PoisonError::into_inner);
-        let (times, word) = &mut *change;
-        if *times == 0 || word.is_empty() {
+    fn corrupt(&self, payload: &mut [u8]) {
+        let word = self.corrupted_word.lock().unwrap_or_else(PoisonError::into_inner);
+        if word.is_empty() {
             return;
         }
         let at = payload.windows(word.len()).position(|window| window == word.as_slice());
         if let Some(letter) = at.and_then(|at| payload.get_mut(at)) {
             *letter ^= 1;
-            *times -= 1;
-            self.changed.fetch_add(1, Ordering::Relaxed);
         }
     }
 
@@ -200,16 +194,14 @@ impl Middle {
         self.address
     }
 
-    /// Changes the first letter of this word where it stands first in a bulky frame, in that many frames to come. The
-    /// frame stays one that can be parsed.
-    pub fn change(&self, word: &[u8], times: usize) {
-        *self.will.change.lock().unwrap_or_else(PoisonError::into_inner) = (times, word.to_vec());
+    /// Changes one letter in the first occurrence of `word` in every request frame. The frame can still be parsed.
+    pub fn corrupt(&self, word: &[u8]) {
+        *self.will.corrupted_word.lock().unwrap_or_else(PoisonError::into_inner) = word.to_vec();
     }
 
-    /// How many letters were changed.
-    #[must_use]
-    pub fn changed(&self) -> usize {
-        self.will.changed.load(Ordering::Relaxed)
+    /// Undoes [`Self::corrupt`].
+    pub fn stop_corrupting(&self) {
+        self.corrupt(&[]);
     }
 
     /// Keeps answers to itself from now on, or no longer; what it kept is lost with the connections it came on.
@@ -327,8 +319,8 @@ impl Behind {
                 continue;
             }
             has_backlog.fetch_or(kind == DATA && faults.starts_backlog(&payload), Ordering::Relaxed);
-            if kind == DATA && payload.len() >= BULK {
-                self.will.change(&mut payload);
+            if kind == DATA {
+                self.will.corrupt(&mut payload);
             }
             to.send((self.will.due(payload.len()), [header.as_slice(), &payload].concat())).await?;
         }

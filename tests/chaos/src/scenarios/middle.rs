@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result};
 use serde_json::json;
-use woad_tests::Realm;
+use woad_tests::{Realm, eventually};
 
 use crate::act::Act;
 use crate::agreement;
@@ -37,8 +37,12 @@ pub(super) const ROWS: &[Row] = &[
     },
 ];
 
-/// What a client is called that nobody touches.
+/// In the name of a client that the workload does not change.
 const NAME: &str = "never written twice";
+/// The sender of a snapshot logs this when the receiver finds a wrong checksum (raft-store/src/machine/stream.rs).
+const CHECKSUM_ERROR: &str = "a run is damaged";
+/// Time for a snapshot to reach a follower that has just resumed.
+const TRANSFER_TIMEOUT: Duration = Duration::from_secs(30);
 
 async fn delay(act: &mut Act) -> Result<()> {
     let term = act.world.monitor.term();
@@ -83,23 +87,31 @@ async fn changed(act: &mut Act) -> Result<()> {
     // Its name is a value that nobody writes again, so that it is in snapshots, and in no entry that is still on its way.
     let mut unchanged = Realm::client_body(&format!("unchanged-{}", act.parties().run));
     if let Some(name) = unchanged.pointer_mut("/client/client_name") {
-        *name = json!(NAME);
+        // A frame boundary can split only one of the two copies.
+        *name = json!(format!("{NAME}, {NAME}"));
     }
     act.world.realm.client_of(&act.node(follower)?.admin, &unchanged).await.must("F31", "a client")?;
     let before = act.metric(follower, "woad_snapshot_installs_total").await?;
     act.fall_behind(follower).await?;
     let middle = act.world.middles.get(follower).context("somebody between")?;
-    // A letter of a value, so that nothing but the checksum tells.
-    middle.change(NAME.as_bytes(), 1);
+    // Only the checksum reveals a changed value. Every transfer is corrupted, because the first ones to arrive may be those
+    // that the leader abandoned while the follower was paused.
+    middle.corrupt(NAME.as_bytes());
     act.node(follower)?.wake()?;
-    let start = Instant::now();
-    while act.world.middles.get(follower).is_some_and(|middle| middle.changed() == 0) {
-        if start.elapsed() > Duration::from_secs(20) {
-            return Ok(());
+    let outcome = async || {
+        if act.metric(follower, "woad_snapshot_installs_total").await.ok()? > before {
+            return Some(false);
         }
-        act.hold(Duration::from_millis(20)).await;
+        act.world.cluster.nodes.iter().any(|node| node.log().contains(CHECKSUM_ERROR)).then_some(true)
+    };
+    let outcome = eventually("a snapshot is rejected or installed", TRANSFER_TIMEOUT, outcome).await;
+    let (is_rejected, _) = outcome.must("I14", "catching up by snapshot")?;
+    if !is_rejected {
+        // If the replicas are equal, the corruption missed and the row was not exercised.
+        return act.agrees().await;
     }
-    act.note("a letter was changed".to_owned());
+    middle.stop_corrupting();
+    act.note("a corrupted snapshot was rejected".to_owned());
     act.installed(follower, before).await?;
     // A byte that got through would be seen here and not in what this scenario wrote itself.
     act.agrees().await?;
