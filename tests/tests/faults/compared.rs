@@ -1,17 +1,9 @@
 use std::path::Path;
-use std::process::Output;
 
 use anyhow::{Context as _, Result, ensure};
-use tokio::process::Command;
-use woad_tests::{Node, program};
+use woad_tests::Node;
 
-use crate::world::World;
-
-async fn woadctl(node: &Node, arguments: &[&str]) -> Result<Output> {
-    let mut command = Command::new(program("woadctl")?);
-    command.env_remove("WOAD_OPERATIONS_SOCKET").arg("--socket").arg(node.data().join("woad.sock")).args(arguments);
-    Ok(command.output().await?)
-}
+use crate::world::{World, woadctl};
 
 async fn succeeds(node: &Node, arguments: &[&str]) -> Result<String> {
     let output = woadctl(node, arguments).await?;

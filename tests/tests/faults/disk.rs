@@ -19,11 +19,11 @@ const DISK: i32 = 74;
 const ABORTED: i32 = 6;
 
 /// A process whose flushes go wrong.
-struct Injected(Child);
+pub(crate) struct Injected(Child);
 
 impl Injected {
     /// Every flush of the node from now on does this instead, as strace says it.
-    async fn into(node: &Node, what: &str) -> Result<Self> {
+    pub(crate) async fn into(node: &Node, what: &str) -> Result<Self> {
         let process = node.process()?;
         let mut command = Command::new("strace");
         command.args(["-f", "-qq", "-o", "/dev/null", "-e", "trace=fdatasync,fsync", "-e"]);
@@ -49,7 +49,7 @@ impl Drop for Injected {
     }
 }
 
-fn can_trace() -> Result<bool> {
+pub(crate) fn can_trace() -> Result<bool> {
     let found = Command::new("strace").arg("-V").stdout(Stdio::null()).stderr(Stdio::null()).status();
     if found.is_ok_and(|status| status.success()) && rustix::process::geteuid().is_root() {
         return Ok(true);

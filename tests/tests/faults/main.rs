@@ -22,6 +22,7 @@ mod reader;
 mod rebuilt_follower;
 mod removed_node;
 mod replaced_node;
+mod stalled_membership;
 mod stays_signed_in;
 mod survival;
 mod verdict;

@@ -1,8 +1,11 @@
 //! A cluster of three with a realm and a client in it.
 
+use std::process::Output;
+
 use anyhow::Result;
 use serde_json::{Value, json};
-use woad_tests::{Client, Cluster, Node, Realm, Setup};
+use tokio::process::Command;
+use woad_tests::{Client, Cluster, Node, Realm, Setup, program};
 
 pub(crate) struct World {
     pub(crate) cluster: Cluster,
@@ -30,4 +33,11 @@ impl World {
     pub(crate) fn others(&self, place: usize) -> impl Iterator<Item = &Node> {
         self.cluster.nodes.iter().filter(move |node| node.place != place)
     }
+}
+
+/// Runs `woadctl` on a node's operations socket.
+pub(crate) async fn woadctl(node: &Node, arguments: &[&str]) -> Result<Output> {
+    let mut command = Command::new(program("woadctl")?);
+    command.env_remove("WOAD_OPERATIONS_SOCKET").arg("--socket").arg(node.data().join("woad.sock")).args(arguments);
+    Ok(command.output().await?)
 }

@@ -75,7 +75,7 @@ impl From<StoreError> for Unavailable {
             StoreError::Sealed => Self::new("sealed", "This node is sealed, nothing happened"),
             StoreError::Stopped => Self::new("stopped", "This node is stopping"),
             StoreError::Unknown { .. } => {
-                Self::new("outcome-unknown", "Whether it happened is not known, it may yet happen")
+                Self::new("outcome-unknown", "The change was not confirmed in time and may still take effect")
             }
             StoreError::Full => Self {
                 status: StatusCode::INSUFFICIENT_STORAGE,

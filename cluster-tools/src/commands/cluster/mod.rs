@@ -239,7 +239,10 @@ async fn take_out(operator: &Operator, node: u64, keys: KeysArgs) -> Result<(), 
     }
     if let Ok(status) = operator.call(Call::ask(&STATUS, &[])).await {
         if list(&status, "members").iter().any(|member| member.get("id").and_then(Value::as_u64) == Some(node)) {
-            note("this node still lists it as a member: check `woadctl cluster status` at a remaining node");
+            note(
+                "the removal is recorded, and takes effect once the remaining voters have committed it: check `woadctl \
+                cluster status` at one of them",
+            );
         } else {
             warn_of_even(&status);
         }
