@@ -17,8 +17,9 @@ use serde_json::Value;
 use tokio::net::UnixStream;
 
 use crate::answer::Answer;
+use crate::endpoint::PASSWORD_TIMEOUT;
 
-/// Longer than any operation may take: the store gives up after 5 s.
+/// Longer than any operation without a password may take: the store gives up after 5 s.
 const PATIENCE: Duration = Duration::from_secs(15);
 
 /// The operations socket of a node.
@@ -66,9 +67,11 @@ impl Admin {
     /// # Errors
     /// When there is no answer.
     pub async fn send(&self, method: &str, path: &str, media: &str, body: Bytes) -> Result<Answer> {
-        tokio::time::timeout(self.patience, self.exchange(method, path, media, body))
+        let has_password = std::str::from_utf8(&body).is_ok_and(|text| text.contains("\"password\":"));
+        let time_limit = if has_password { self.patience.max(PASSWORD_TIMEOUT) } else { self.patience };
+        tokio::time::timeout(time_limit, self.exchange(method, path, media, body))
             .await
-            .with_context(|| format!("no answer in {:?}: {method} {path}", self.patience))?
+            .with_context(|| format!("no answer in {time_limit:?}: {method} {path}"))?
             .with_context(|| format!("{method} {path} at {}", self.socket.display()))
     }
 

@@ -14,7 +14,7 @@ use crate::realm::Client;
 const PATIENCE: Duration = Duration::from_secs(8);
 /// The timeout of a request with a password. It may queue for 15 s, and is hashed at a low priority, which takes seconds on a busy
 /// machine.
-const PASSWORD_TIMEOUT: Duration = Duration::from_secs(30);
+pub(crate) const PASSWORD_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long to wait for a connection: on loopback it is there at once or never.
 const CONNECT: Duration = Duration::from_secs(2);
 
