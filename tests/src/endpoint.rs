@@ -12,8 +12,8 @@ use crate::realm::Client;
 
 /// The request timeout.
 const PATIENCE: Duration = Duration::from_secs(8);
-/// The timeout of a request with a password. It may queue for 15 s, and is hashed at a low priority, which takes seconds on a busy
-/// machine.
+/// The timeout of a request with a password. The password is hashed at a low priority, which takes seconds on a busy machine.
+/// A sign-in may also wait up to 15 s in the queue before that.
 pub(crate) const PASSWORD_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long to wait for a connection: on loopback it is there at once or never.
 const CONNECT: Duration = Duration::from_secs(2);

@@ -22,7 +22,7 @@ const DEFAULT_THREADS: NonZeroUsize = NonZeroUsize::MIN.saturating_add(1);
 pub const DEFAULT_QUEUE: usize = 64;
 /// How long a sign-in waits for its turn. Without a quorum those ahead of it take their whole deadline each.
 const LONGEST_WAIT: Duration = Duration::from_secs(15);
-/// How much less the system prefers a hash to other work (`nice`). On a full processor a hash still gets a tenth of it.
+/// The `nice` value of a hashing thread. It gets about a tenth of the CPU time that each competing thread of normal priority gets.
 const NICENESS: i32 = 10;
 
 /// Why a password was not hashed.
