@@ -82,6 +82,7 @@ verify-steps:
 	@$(STEP) 'crate arrows and file lengths' python3 scripts/arrows.py
 	@$(STEP) 'tests that pages name' python3 scripts/named_tests.py
 	@$(STEP) 'supply chain' python3 scripts/supply_chain.py
+	@$(STEP) 'lock file of tests/openidconnect' cargo update --workspace --locked --quiet --manifest-path tests/openidconnect/Cargo.toml
 	@$(STEP) 'Python files' scripts/python_checks.sh
 	@$(STEP) 'exposure of the systemd unit' bash -euc '! command -v systemd-analyze >/dev/null || \
 		systemd-analyze security --offline=true --threshold=16 deploy/woad.service >/dev/null'
