@@ -1,6 +1,7 @@
 //! After any changes and a restore, nobody has access that they lacked in the last state, unless the restore has listed it.
 
 mod extract;
+mod superseded_dates;
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -73,34 +73,37 @@ struct HeldView {
     /// The role that ends.
     #[serde(skip_serializing_if = "Option::is_none")]
     role: Option<String>,
-    /// The end date that applies meanwhile: an extension from after the restore point, or the membership's current end.
+    /// The end date that applies meanwhile: an extension from after the restore point, or one that was set since.
     /// Absent: none applies.
     #[serde(skip_serializing_if = "Option::is_none")]
     extended_ms: Option<u64>,
     end_ms: u64,
     /// Since when it does not count.
     held_ms: u64,
+    /// The account, membership or role was removed or given another end date since the restore, so `apply` drops this date.
+    superseded: bool,
 }
 
 impl HeldView {
     fn new(seen: Seen<'_, View<'_>>, held: &Stored<HeldEndDates>) -> Result<Self, Abort> {
         let (_, user, group) = held.key;
         let group = Some(group).filter(|group| *group != ROOT);
-        let membership = group.map(|group| seen.membership(user, group)).transpose()?.flatten();
-        let current_end = membership.map_or(held.row.extended_ms, |membership| membership.row.ends_ms);
+        let status = seen.held_end_date_status(held)?;
         Ok(Self {
             user: user.to_string(),
             user_name: seen.user(user)?.map(|user| user.row.user_name),
             group: group.map(|group| group.to_string()),
             group_name: group.map(|group| seen.full_name(group)).transpose()?.flatten(),
             role: None,
-            extended_ms: Some(current_end).filter(|end| *end != 0),
+            extended_ms: status.current_end_ms.filter(|end| *end != 0),
             end_ms: held.row.end_ms,
             held_ms: held.row.held_ms,
+            superseded: status.is_superseded,
         })
     }
 
     fn of_role(seen: Seen<'_, View<'_>>, held: &Stored<HeldRoleEnds>) -> Result<Self, Abort> {
+        let status = seen.held_role_end_status(held)?;
         let (user, group) = match held.key.1 {
             Holder::Person(user) => (Some(user), None),
             Holder::Group(group) => (None, Some(group)),
@@ -111,9 +114,10 @@ impl HeldView {
             group: group.map(|group| group.to_string()),
             group_name: group.map(|group| seen.full_name(group)).transpose()?.flatten(),
             role: Some(held.key.2.to_string()),
-            extended_ms: Some(held.row.extended_ms).filter(|end| *end != 0),
+            extended_ms: status.current_end_ms.filter(|end| *end != 0),
             end_ms: held.row.end_ms,
             held_ms: held.row.held_ms,
+            superseded: status.is_superseded,
         })
     }
 }
@@ -143,6 +147,8 @@ pub(crate) struct Settled {
     /// How many were taken off the list: all, when they are dropped; otherwise those of accounts and memberships that
     /// are gone or got another end since.
     dropped: usize,
+    /// Those dates, as they were listed before this request.
+    dropped_dates: Vec<HeldView>,
     /// Those that can't be put back, and why.
     kept: Vec<KeptView>,
     /// What to ask for next, as `after`; absent on the last page.
@@ -203,7 +209,7 @@ async fn settle(
     act: impl Fn(&mut Tx<'_>, &Key, &Caller) -> Result<bool, NoStep> + Send + Sync,
 ) -> Result<Json<Settled>, Problem> {
     let (held, next) = page(call).await?;
-    let mut settled = Settled { applied: 0, dropped: 0, kept: Vec::new(), next };
+    let mut settled = Settled { applied: 0, dropped: 0, dropped_dates: Vec::new(), kept: Vec::new(), next };
     for (key, view) in held {
         let done = call.transact(|tx| match act(tx, &key, &call.caller) {
             Ok(applied) => Ok(Ok(applied)),
@@ -212,9 +218,10 @@ async fn settle(
         });
         match done.await?.answer {
             Ok(true) => settled.applied += 1,
-            Ok(false) => settled.dropped += 1,
+            Ok(false) => settled.dropped_dates.push(view),
             Err(why) => settled.kept.push(KeptView { held: view, why }),
         }
     }
+    settled.dropped = settled.dropped_dates.len();
     Ok(Json(settled))
 }

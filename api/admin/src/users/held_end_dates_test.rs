@@ -56,8 +56,9 @@ async fn held_dates_are_listed_in_pages_and_counted() {
 #[tokio::test]
 async fn held_dates_are_put_back_or_dropped() {
     let world = world().await;
+    let listed = world.get(&format!("{HELD}?user=carol")).await.json();
     let dropped = world.post(&format!("{HELD}/drop?user=CAROL"), "").await.json();
-    assert_eq!(dropped, json!({ "applied": 0, "dropped": 1, "kept": [] }));
+    assert_eq!(dropped, json!({ "applied": 0, "dropped": 1, "dropped_dates": listed["held"], "kept": [] }));
     let applied = world.post(&format!("{HELD}/apply"), "").await.json();
     assert_eq!((&applied["applied"], &applied["dropped"]), (&json!(1), &json!(0)));
     assert_eq!(applied["kept"][0]["user_name"], "anna");

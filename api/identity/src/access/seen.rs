@@ -15,7 +15,7 @@ use crate::group::{self, GroupManagers, GroupOf, Groups, GroupsOfUser, MembersOf
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
 use crate::policy::{self, PolicyId, ScopePolicies};
 use crate::refresh::{self, LiveRefresh, RefreshFamilies};
-use crate::restore::{self, HeldEndDates, HeldRoleEnds};
+use crate::restore::{self, HeldEndDates, HeldRoleEnds, HeldStatus};
 use crate::role::{self, AnyRole, GivenRoles, Held, Holder, Role};
 use crate::session::{self, Sessions};
 use crate::token::GrantId;
@@ -355,6 +355,16 @@ impl Seen<'_, View<'_>> {
     ) -> Result<Vec<Stored<HeldRoleEnds>>, Abort> {
         let after = after.map(|(holder, role)| (self.realm.clone(), holder, role));
         restore::held_role_ends(self.read, (self.realm, of), after.as_ref(), limit)
+    }
+
+    /// The status of a date from [`held_end_dates`](Self::held_end_dates).
+    pub fn held_end_date_status(self, held: &Stored<HeldEndDates>) -> Result<HeldStatus, Abort> {
+        restore::held_end_date_status(self.read, held)
+    }
+
+    /// The status of a date from [`held_role_ends`](Self::held_role_ends).
+    pub fn held_role_end_status(self, held: &Stored<HeldRoleEnds>) -> Result<HeldStatus, Abort> {
+        restore::held_role_end_status(self.read, held)
     }
 
     /// At most `limit` roles that were given for a time, to a group, or that came with 0.3, after `after`.

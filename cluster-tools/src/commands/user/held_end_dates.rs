@@ -41,18 +41,38 @@ impl HeldArgs {
     }
 }
 
-fn table(held: &[Value]) -> String {
-    let row = |one: &Value| {
-        let user = if one.get("user_name").is_some() { "user_name" } else { "user" };
-        let what = match (one.get("role"), one.get("group")) {
-            (Some(_), Some(_)) => format!("role {} of group {}", cell(one, "role"), group(one)),
-            (Some(_), None) => format!("role {}", cell(one, "role")),
-            (None, Some(_)) => format!("member of {}", group(one)),
-            (None, None) => "account".to_owned(),
-        };
-        vec![cell(one, user), what, cell(one, "end_ms"), cell(one, "extended_ms")]
+const COLUMNS: [&str; 3] = ["USER NAME", "WHAT ENDS", "END"];
+
+/// The cells of a held date under [`COLUMNS`].
+fn cells(one: &Value) -> Vec<String> {
+    let user = if one.get("user_name").is_some() { "user_name" } else { "user" };
+    let what = match (one.get("role"), one.get("group")) {
+        (Some(_), Some(_)) => format!("role {} of group {}", cell(one, "role"), group(one)),
+        (Some(_), None) => format!("role {}", cell(one, "role")),
+        (None, Some(_)) => format!("member of {}", group(one)),
+        (None, None) => "account".to_owned(),
     };
-    columns(&["USER NAME", "WHAT ENDS", "END", "ENDS MEANWHILE"], &held.iter().map(row).collect::<Vec<_>>())
+    vec![cell(one, user), what, cell(one, "end_ms")]
+}
+
+fn table(held: &[Value]) -> String {
+    let row = |one: &Value| [cells(one), vec![cell(one, "extended_ms"), cell(one, "superseded")]].concat();
+    let titles = [COLUMNS.as_slice(), &["ENDS MEANWHILE", "SUPERSEDED"]].concat();
+    let table = columns(&titles, &held.iter().map(row).collect::<Vec<_>>());
+    if held.iter().any(|one| one.get("superseded") == Some(&Value::Bool(true))) {
+        format!(
+            "{table}\n--apply drops superseded dates: the account, membership or role was removed or has a new end date.\n"
+        )
+    } else {
+        table
+    }
+}
+
+fn dropped_table(dropped: &[Value]) -> String {
+    if dropped.is_empty() {
+        return String::new();
+    }
+    format!("\nDropped:\n{}", columns(&COLUMNS, &dropped.iter().map(cells).collect::<Vec<_>>()))
 }
 
 fn group(one: &Value) -> String {
@@ -78,6 +98,7 @@ pub(super) async fn run(operator: &Operator, args: &HeldArgs) -> Result<(), Fail
 /// Takes all of them off the list, page by page.
 async fn settle(operator: &Operator, args: &HeldArgs, endpoint: &Endpoint) -> Result<(), Failure> {
     let (mut applied, mut dropped, mut kept) = (0, 0, Vec::new());
+    let mut dropped_dates = Vec::new();
     let mut after: Option<String> = None;
     loop {
         let call = after.iter().fold(args.call(endpoint), |call, after| call.with("after", after));
@@ -85,6 +106,7 @@ async fn settle(operator: &Operator, args: &HeldArgs, endpoint: &Endpoint) -> Re
         let number = |name: &str| answer.get(name).and_then(Value::as_u64).unwrap_or_default();
         applied += number("applied");
         dropped += number("dropped");
+        dropped_dates.extend(list(&answer, "dropped_dates").iter().cloned());
         kept.extend(list(&answer, "kept").iter().cloned());
         let next = answer.get("next").and_then(Value::as_str).map(str::to_owned);
         // A place that is told twice would be followed for ever.
@@ -93,10 +115,27 @@ async fn settle(operator: &Operator, args: &HeldArgs, endpoint: &Endpoint) -> Re
         }
         after = next;
     }
-    let settled = json!({ "applied": applied, "dropped": dropped, "kept": kept });
+    let settled = json!({ "applied": applied, "dropped": dropped, "dropped_dates": dropped_dates, "kept": kept });
     operator.output.show(&settled, |_| {
         let stay = |one: &Value| format!("{} stays held: {}\n", cell(one, "user_name"), cell(one, "why"));
         let kept: String = kept.iter().map(stay).collect();
-        format!("{applied} put back, {dropped} dropped\n{kept}")
+        format!("{applied} put back, {dropped} dropped\n{kept}{}", dropped_table(&dropped_dates))
     })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn superseded_dates_are_marked_in_the_list_and_named_when_dropped() {
+        let date =
+            |name, superseded| json!({ "user_name": name, "role": "auditor", "end_ms": 1, "superseded": superseded });
+        let listed = table(&[date("alice", false), date("bob", true)]);
+        let marks: Vec<_> = listed.lines().take(3).filter_map(|line| line.split_whitespace().last()).collect();
+        assert_eq!(marks, ["SUPERSEDED", "no", "yes"]);
+        assert!(listed.contains("--apply drops") && !table(&[date("alice", false)]).contains("--apply"));
+        let dropped = dropped_table(&[date("bob", true)]);
+        assert!(dropped.contains("bob") && dropped.contains("role auditor"), "{dropped}");
+    }
 }

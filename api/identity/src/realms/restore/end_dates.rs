@@ -51,27 +51,41 @@ pub fn apply_held(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Ca
     let (realm, user, group) = (&key.0, key.1, key.2);
     access::may(tx, realm, caller, Right::Administer)?;
     let Some(held) = tx.get::<HeldEndDates>(key)? else { return refuse(HeldError::NotHeld) };
-    let applied = if group == ROOT {
-        let is_open = user::get(tx, realm, user)?.is_some_and(|person| person.row.end_time_ms == held.row.extended_ms);
-        if is_open && let Err(error) = user::set_end_time(tx, realm, user, Some(held.row.end_ms), caller)?.into_inner()
-        {
-            return refuse(error.into());
-        }
-        is_open
-    } else {
-        let membership = tx.get::<Memberships>(key)?.filter(|membership| held.row.applies_to(membership.row.ends_ms));
-        if let Some(Stored { row, .. }) = &membership
-            && let Err(error) = end_membership(tx, key, row, held.row.end_ms, caller)?
-        {
-            return refuse(error.into());
-        }
-        membership.is_some()
-    };
+    let applied = !held_end_date_status(tx, &held)?.is_superseded;
     if !applied {
         record(tx, "held_end_date.drop", key, held.row.end_ms, caller)?;
+    } else if group == ROOT {
+        if let Err(error) = user::set_end_time(tx, realm, user, Some(held.row.end_ms), caller)?.into_inner() {
+            return refuse(error.into());
+        }
+    } else if let Some(membership) = tx.get::<Memberships>(key)?
+        && let Err(error) = end_membership(tx, key, &membership.row, held.row.end_ms, caller)?
+    {
+        return refuse(error.into());
     }
     tx.delete::<HeldEndDates>(key)?;
     Ok(TxDecision::Commit(Ok(applied)))
+}
+
+/// What has become of the account, membership or role of a held date.
+#[derive(Clone, Copy, Debug)]
+pub struct HeldStatus {
+    /// The end date that is in effect; zero if there is none, and `None` if the account, membership or role was removed.
+    pub current_end_ms: Option<u64>,
+    /// Whether it was removed or given another end date since the restore, so that the held date no longer applies.
+    pub is_superseded: bool,
+}
+
+/// What has become of the account or membership of a held date.
+pub(crate) fn held_end_date_status(read: &impl Read, held: &Stored<HeldEndDates>) -> Result<HeldStatus, Abort> {
+    let (realm, user, group) = &held.key;
+    Ok(if *group == ROOT {
+        let current_end_ms = user::get(read, realm, *user)?.map(|user| user.row.end_time_ms);
+        HeldStatus { current_end_ms, is_superseded: current_end_ms != Some(held.row.extended_ms) }
+    } else {
+        let current_end_ms = read.get::<Memberships>(&held.key)?.map(|membership| membership.row.ends_ms);
+        HeldStatus { current_end_ms, is_superseded: current_end_ms.is_none_or(|end| !held.row.applies_to(end)) }
+    })
 }
 
 fn end_membership(

@@ -90,7 +90,7 @@ pub use begin::{Restored, begin_life};
 pub use chains::withdrawals_since;
 pub use collect::{Collector, ShippedEvent, withdrawals};
 pub use end_date_search::{EndDate, EndDates, hold_end_dates};
-pub use end_dates::{HeldError, apply_held, count_held, drop_held};
+pub use end_dates::{HeldError, HeldStatus, apply_held, count_held, drop_held};
 pub use extract::{ExtractOmissions, LaterRestriction, extract_omissions, later_restrictions};
 pub use held_end_date::{HeldDatesOfUser, HeldEndDate, HeldEndDates};
 pub(crate) use held_end_date::{delete_held_date, purge as purge_held};
@@ -119,7 +119,7 @@ pub use signs::signing_faults;
 pub use summary::{Line, Summary, summary};
 pub use withdrawal::{AuthorError, Object, Withdrawal, Withdrawals};
 
-pub(crate) use end_dates::held_end_dates;
+pub(crate) use end_dates::{held_end_date_status, held_end_dates};
 pub(crate) use incarnation_tag::{current_tag, is_of_other_cluster};
 pub(crate) use past_life::{began, counts, is_of_past_life, session_counts};
-pub(crate) use role_ends::held_role_ends;
+pub(crate) use role_ends::{held_role_end_status, held_role_ends};

@@ -7,7 +7,7 @@
 use raft_store_core::{Abort, Level, Read, Stored, Table, TableId, Tx, TxDecision, View};
 use serde_json::json;
 
-use super::end_dates::HeldError;
+use super::end_dates::{HeldError, HeldStatus};
 use super::hold::Holds;
 use super::restriction::Comparison;
 use super::walk::Walk;
@@ -190,7 +190,7 @@ pub(super) fn extended_app_roles(states: &Comparison<'_>) -> Result<Holds, Abort
 pub fn apply_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) -> Decided<bool, HeldError> {
     let allowed = access::may(tx, &key.0, caller, Right::Administer)?;
     let Some(held) = tx.get::<HeldRoleEnds>(key)? else { return refuse(HeldError::NotHeld) };
-    let grant = Grant::get(tx, key)?.filter(|grant| grant.ends_ms() == held.row.extended_ms);
+    let grant = unchanged_grant(tx, &held)?;
     match &grant {
         Some(grant) if held.row.end_ms <= tx.now().0 => grant.revoke(tx, key, &allowed)?,
         Some(grant) => grant.put(tx, key, held.row.end_ms, &allowed)?,
@@ -198,6 +198,17 @@ pub fn apply_held_role_end(tx: &mut Tx<'_>, key: &HeldRoleKey, caller: &Caller) 
     }
     tx.delete::<HeldRoleEnds>(key)?;
     Ok(TxDecision::Commit(Ok(grant.is_some())))
+}
+
+/// The role of a held date, unless it was revoked or given another end date since the restore.
+fn unchanged_grant(read: &impl Read, held: &Stored<HeldRoleEnds>) -> Result<Option<Grant>, Abort> {
+    Ok(Grant::get(read, &held.key)?.filter(|grant| grant.ends_ms() == held.row.extended_ms))
+}
+
+/// What has become of the role of a held date.
+pub(crate) fn held_role_end_status(read: &impl Read, held: &Stored<HeldRoleEnds>) -> Result<HeldStatus, Abort> {
+    let current_end_ms = Grant::get(read, &held.key)?.map(|grant| grant.ends_ms());
+    Ok(HeldStatus { current_end_ms, is_superseded: unchanged_grant(read, held)?.is_none() })
 }
 
 /// Drops the held end date of a role, which keeps its extension.
