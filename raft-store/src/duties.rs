@@ -167,8 +167,15 @@ impl Duties {
             drop(self.cluster.transfer_as_leader(to).await);
             return;
         }
+        // A probe can take seconds, so it must not hold the lock, which a stopping leader needs for its handover.
+        let probed = match self.next_step() {
+            Some(Step::Promote(id)) => self.cluster.probe_for_promotion(id).await.then_some(id),
+            Some(_) => None,
+            None => return,
+        };
         let Ok(change) = self.cluster.change.try_lock() else { return };
-        let step = self.next_step();
+        let is_unprobed = |step: &Step| matches!(step, Step::Promote(id) if probed != Some(*id));
+        let step = self.next_step().filter(|step| self.leads() && !is_unprobed(step));
         if let Some(Step::HandOver) = step {
             drop(change);
             drop(self.cluster.transfer_as_leader(0).await);
@@ -212,7 +219,7 @@ impl Duties {
                 // A leader that has ended a joint membership may have removed its own vote.
                 NodeState::Reader if node.id == self.cluster.node => return Some(Step::HandOver),
                 NodeState::Reader if votes => return Some(Step::Demote(node.id)),
-                NodeState::Joining | NodeState::Active if !votes => {
+                NodeState::Joining | NodeState::Active if !votes && !self.cluster.is_promotion_postponed(node.id) => {
                     let reached = matched.get(&node.id).and_then(Option::as_ref).map_or(0, |id| id.index);
                     if reached > 0 && reached + CAUGHT_UP >= last && self.cluster.alive(node.id) {
                         return Some(Step::Promote(node.id));

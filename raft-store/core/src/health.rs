@@ -127,7 +127,9 @@ pub fn judge(members: &[Membership], reports: &BTreeMap<u64, MemberReport>) -> C
         };
     }
     if findings.is_empty() {
-        let leader = reports.values().find_map(|report| report.leader);
+        // An older report may be from before the last election.
+        let newest = reports.values().filter(|report| report.leader.is_some()).min_by_key(|report| report.age);
+        let leader = newest.and_then(|report| report.leader);
         let leads = leader.map(|leader| format!(", node {leader} leads")).unwrap_or_default();
         let voters = if voters.len() == 1 { "1 voter".to_owned() } else { format!("{} voters", voters.len()) };
         return ClusterHealth { summary: format!("healthy: {voters}{leads}"), ..ClusterHealth::default() };

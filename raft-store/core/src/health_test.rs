@@ -131,3 +131,10 @@ fn a_learner_counts_for_no_quorum_and_is_missed() {
     silent_since(&mut reports, 2, 5);
     assert_eq!(judge(&members, &reports).condition, Condition::NoQuorum);
 }
+
+#[test]
+fn the_newest_report_names_the_leader() {
+    let report = |leader, age| MemberReport { has_quorum: true, leader: Some(leader), age, ..MemberReport::default() };
+    let reports = [(1, report(1, SILENT_AFTER / 2)), (2, report(2, Duration::ZERO))].into();
+    assert_eq!(judge(&members(2), &reports).summary, "healthy: 2 voters, node 2 leads");
+}

@@ -70,6 +70,17 @@ fn votes(halves: &[BTreeSet<u64>], node: u64) -> bool {
 }
 
 impl Cluster {
+    /// The members whose promotion has begun and is not committed. Raft already needs their votes, but the cluster cannot rely
+    /// on them to survive a failure.
+    pub(crate) fn pending_voters(&self) -> Vec<u64> {
+        let metrics = self.raft.metrics().borrow_watched().clone();
+        let halves = metrics.committed_membership_config.membership().get_joint_config();
+        let (committed, pending): (Vec<u64>, Vec<u64>) =
+            metrics.membership_config.voter_ids().partition(|id| votes(halves, *id));
+        // A node that is catching up may not know yet that any of the present voters is committed.
+        if committed.is_empty() { Vec::new() } else { pending }
+    }
+
     /// Whether an operator has confirmed the custody of the recovery bundle, according to this replica.
     fn custody_confirmed(&self) -> bool {
         let confirmed = || -> Option<bool> {
@@ -259,6 +270,11 @@ mod tests {
         }
         let voters: Vec<bool> = node.cluster.status().members.iter().map(|member| member.voter).collect();
         assert_eq!(voters, [true, false]);
+        let summary = node.cluster.cluster_health().summary;
+        assert!(
+            summary.starts_with("NO QUORUM: 1 of 2 voters") && summary.contains("node 2 is being promoted"),
+            "{summary}"
+        );
         node.shutdown().await;
     }
 

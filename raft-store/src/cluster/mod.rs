@@ -4,6 +4,7 @@ mod admit;
 mod ask;
 mod catching_up;
 mod control;
+mod disk_probe;
 mod files;
 mod handover;
 mod health;
@@ -29,7 +30,7 @@ pub(crate) use peers::Peers;
 pub(crate) use reach::Reach;
 
 use openraft::async_runtime::WatchReceiver;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
@@ -89,6 +90,8 @@ pub(crate) struct Cluster {
     pub(crate) observer: Arc<dyn Observer>,
     /// What was already logged about peer addresses: each message is logged once.
     pub(crate) said: parking_lot::Mutex<BTreeSet<String>>,
+    /// Until when, in boot time, each node that failed a disk probe is not promoted.
+    pub(crate) postponed_promotions: parking_lot::Mutex<BTreeMap<u64, std::time::Duration>>,
     /// What part of the log is kept for backups.
     pub(crate) keep_log: parking_lot::Mutex<Option<crate::backup::KeepLog>>,
     /// The cluster key that this node last made for a rotation, and when.

@@ -10,6 +10,7 @@ use raft_store_core::cluster::ClusterError;
 use raft_store_core::{AttemptId, NodeId, Request, StoreError, TxDecision};
 use tonic::Status;
 
+use super::disk_probe::describe_failure;
 use super::nodes::{self, NodeState};
 use super::rotate::{Bundle, UNDER_WAY};
 use super::{Cluster, status};
@@ -28,7 +29,7 @@ impl Cluster {
         members_until_removal(&self.raft.metrics().borrow_watched()).contains_key(&node)
     }
 
-    /// Fails if there is no quorum now, or if too few of the voters that would be left answer.
+    /// Fails if there is no quorum now, or if too few of the voters that would be left respond and can write.
     pub(super) async fn check_quorum_without(&self, node: u64) -> Result<(), ClusterError> {
         self.check_quorum_among(node, |voter| self.alive(voter))?;
         let mut responding = self.responding().await;
@@ -36,7 +37,17 @@ impl Cluster {
         if self.check_quorum_among(node, |voter| responding.contains(&voter)).is_err() {
             responding = self.responding().await;
         }
-        self.check_quorum_among(node, |voter| responding.contains(&voter))
+        self.check_quorum_among(node, |voter| responding.contains(&voter))?;
+        self.check_disks_without(node).await
+    }
+
+    /// Fails if the voters that can write to their disks are no quorum, with or without `node`.
+    async fn check_disks_without(&self, node: u64) -> Result<(), ClusterError> {
+        let is_quorum =
+            |writable: &BTreeSet<u64>| self.check_quorum_among(node, |voter| writable.contains(&voter)).is_ok();
+        let result = self.probe_disks(&self.voters(), is_quorum).await;
+        result
+            .map_err(|failed| ClusterError::Unsafe(format!("{}: there would be no quorum", describe_failure(&failed))))
     }
 
     /// The error for a change that may still take effect, so that it must not be reported as rejected.
@@ -165,6 +176,8 @@ impl Cluster {
         self.check_quorum_among(node.0, |voter| self.alive(voter))?;
         let leads = self.raft.server_metrics().borrow_watched().current_leader == Some(node.0);
         if leads {
+            // A removal that the next leader would reject is not worth a leadership transfer.
+            self.check_disks_without(node.0).await?;
             let next = self.transfer_anywhere(None).await?;
             // This node may be the last to learn of the new leader, and would ask the old one to remove itself.
             self.wait_leader(next.0).await?;

@@ -8,7 +8,8 @@ use raft_store_core::NodeId;
 use raft_store_core::cluster::{ClusterError, DiskSpace};
 use tonic::Status;
 
-use super::{Cluster, status};
+use super::disk_probe::describe_failure;
+use super::{Cluster, SYNC_STALL, status};
 use crate::proto;
 use crate::types::Vote;
 
@@ -16,6 +17,8 @@ use crate::types::Vote;
 const NEARLY: u64 = 1_000;
 /// A target must have answered the leader this lately: a heartbeat and a half.
 const HEARD: Duration = Duration::from_millis(375);
+/// How long a candidate's disk probe may take before the next candidate is probed as well.
+const PROBE_HEAD_START: Duration = Duration::from_millis(100);
 /// How long proposals under way may take to reach the target.
 const DRAINS: Duration = Duration::from_millis(500);
 /// How long the target may take to lead.
@@ -59,22 +62,30 @@ impl Cluster {
         self.hand_over((to != 0).then_some(to)).await.map_err(|error| status(&error))
     }
 
-    /// Waits a little for a candidate: right after a start or election nothing has been heard yet.
-    async fn pick(&self, to: Option<u64>) -> Result<u64, ClusterError> {
+    /// Waits a little for candidates, or for `to` to be one: right after a start or election nothing has been heard yet.
+    async fn wait_for_candidates(&self, to: Option<u64>) -> Result<Vec<u64>, ClusterError> {
         for _ in 0..8 {
-            let candidates = self.candidates();
-            match to {
-                Some(to) if candidates.contains(&to) => return Ok(to),
-                None => {
-                    if let Some(best) = candidates.first() {
-                        return Ok(*best);
-                    }
-                }
-                Some(_) => {}
+            let mut candidates = self.candidates();
+            candidates.retain(|node| to.is_none_or(|to| to == *node));
+            if !candidates.is_empty() {
+                return Ok(candidates);
             }
             tokio::time::sleep(Duration::from_millis(40)).await;
         }
         Err(ClusterError::Unsafe("no voter that was just heard is caught up".to_owned()))
+    }
+
+    /// Picks the best candidate that can write to its disk: it cannot win the election without storing its vote.
+    async fn pick(&self, to: Option<u64>) -> Result<u64, ClusterError> {
+        let candidates = self.wait_for_candidates(to).await?;
+        let probe = |(node, rank): (u64, u32)| async move {
+            if rank > 0 {
+                tokio::time::sleep(PROBE_HEAD_START * rank).await;
+            }
+            if self.can_write(node).await { Ok(node) } else { Err(()) }
+        };
+        let first = futures::future::select_ok(candidates.iter().copied().zip(0..).map(probe).map(Box::pin));
+        first.await.map(|(node, _)| node).map_err(|()| ClusterError::Unsafe(describe_failure(&candidates)))
     }
 
     async fn hand_over(&self, to: Option<u64>) -> Result<u64, ClusterError> {
@@ -136,7 +147,16 @@ impl Cluster {
                 }
             }
         });
-        waited.await.map_err(|_| not_taken_over())?;
+        waited.await.map_err(|_| {
+            if self.sync.stalled_for() > SYNC_STALL {
+                ClusterError::Unsafe(format!(
+                    "the disk of node {} hangs, so it cannot tell who leads: use another node",
+                    self.node
+                ))
+            } else {
+                not_taken_over()
+            }
+        })?;
         Ok(to)
     }
 
@@ -148,7 +168,15 @@ impl Cluster {
         };
         let mut client = self.client(leader, &peer.address);
         let request = proto::TransferLeaderRequest { to: to.unwrap_or_default() };
-        let answer = client.transfer_leader(request).await.map_err(|refusal| match to {
+        let response = client.transfer_leader(request).await;
+        // A leader whose disk hangs cannot record its successor, and reports a failure although the transfer has worked.
+        let successor = self.raft.server_metrics().borrow_watched().current_leader.filter(|current| *current != leader);
+        if response.is_err()
+            && let Some(successor) = successor.filter(|successor| to.is_none_or(|to| to == *successor))
+        {
+            return Ok(NodeId(successor));
+        }
+        let answer = response.map_err(|refusal| match to {
             Some(to) if refusal.code() == tonic::Code::NotFound => ClusterError::NoSuchMember(NodeId(to)),
             _ => super::refused(&refusal),
         })?;

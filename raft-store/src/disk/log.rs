@@ -5,6 +5,7 @@ use std::io;
 use std::ops::{Bound, RangeBounds};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
 
 use openraft::OptionalSend;
 use openraft::storage::{IOFlushed, LogState, RaftLogReader, RaftLogStorage};
@@ -91,6 +92,20 @@ impl LogStore {
         let mark = mark.with_log(&self.database.folder.join(DATABASE));
         self.durable().await?;
         blocking(move || sentinel.synced(mark)).await
+    }
+
+    /// Whether there is a sentinel, which [`probe_disk`](Self::probe_disk) writes to.
+    pub(crate) const fn has_sentinel(&self) -> bool {
+        self.sentinel.is_some()
+    }
+
+    /// Makes one durable write that changes nothing.
+    ///
+    /// # Errors
+    /// When the disk fails, or an earlier write does not end within `timeout`.
+    pub(crate) async fn probe_disk(&self, timeout: Duration) -> io::Result<()> {
+        let Some(sentinel) = self.sentinel.clone() else { return Ok(()) };
+        blocking(move || sentinel.rewrite(timeout)).await
     }
 
     /// The last log id, flushed or not.

@@ -12,6 +12,7 @@ use std::io;
 use std::os::unix::fs::{FileExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::time::Duration;
 
 use parking_lot::Mutex;
 use prost::Message;
@@ -306,6 +307,16 @@ impl Sentinel {
         let mut written = self.written.lock();
         let record = Record { vote: Some(vote_to(vote)), ..written.record.clone() };
         if record == written.record { Ok(()) } else { written.write(record) }
+    }
+
+    /// Writes the current record again, to test the disk.
+    ///
+    /// # Errors
+    /// When the disk fails, or an earlier write does not end within `timeout`, so that threads do not pile up behind it.
+    pub(super) fn rewrite(&self, timeout: Duration) -> io::Result<()> {
+        let mut written = self.written.try_lock_for(timeout).ok_or(io::ErrorKind::TimedOut)?;
+        let record = written.record.clone();
+        written.write(record)
     }
 
     /// To be taken before a flush begins. `None` while the end of the log changes. `last` is read after the count.

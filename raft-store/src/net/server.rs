@@ -323,6 +323,11 @@ impl proto::peer_server::Peer for PeerService {
         Ok(Response::new(self.cluster.hello(&hello)))
     }
 
+    async fn probe_disk(&self, request: Request<proto::Blank>) -> Result<Response<proto::Blank>, Status> {
+        self.member(&request)?;
+        self.cluster.probe_own_disk().await.map(|()| Response::new(proto::Blank {}))
+    }
+
     async fn join(&self, request: Request<proto::JoinRequest>) -> Result<Response<proto::JoinResponse>, Status> {
         let from = request.extensions().get::<PeerInfo>().and_then(|info| info.from);
         self.cluster.admit(request.into_inner(), from).await.map(Response::new)

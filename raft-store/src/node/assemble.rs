@@ -282,7 +282,12 @@ impl Opening {
             return Err(StartError::Level { found, known });
         }
         let gate = Arc::new(Gate::default());
-        let follower = Follower { sealer: Arc::clone(&sealer), gate: Arc::clone(&gate), files: self.files.clone() };
+        let follower = Follower {
+            node: self.node,
+            sealer: Arc::clone(&sealer),
+            gate: Arc::clone(&gate),
+            files: self.files.clone(),
+        };
         let observer: Arc<dyn Observer> = Arc::new(follower);
         *shared.observer.lock() = Some(Arc::clone(&observer));
         if shared.applied_index().0 > 0 {
@@ -405,6 +410,7 @@ impl Opening {
             credentials,
             certificate_life_ms: self.options.certificate_life_ms(),
             observer,
+            postponed_promotions: parking_lot::Mutex::default(),
             said: parking_lot::Mutex::default(),
             keep_log: parking_lot::Mutex::default(),
             new_key: parking_lot::Mutex::default(),

@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
-use raft_store_core::{ReadKv, Timestamp, View};
+use raft_store_core::{Abort, ReadKv, Timestamp, View};
 
-use crate::cluster::{NodeFiles, removed_nodes};
+use crate::cluster::{NodeFiles, all_nodes, removed_nodes};
 use crate::machine::Observer;
 use crate::net::Gate;
 use crate::trust::{KeyringSealer, keyring};
 
 /// Follows the store's own tables.
 pub(super) struct Follower {
+    pub(super) node: u64,
     pub(super) sealer: Arc<KeyringSealer>,
     pub(super) gate: Arc<Gate>,
     pub(super) files: NodeFiles,
@@ -36,6 +37,10 @@ impl Observer for Follower {
 }
 
 impl Follower {
+    fn has_joined(&self, view: &View<'_>) -> Result<bool, Abort> {
+        Ok(all_nodes(view)?.iter().any(|node| node.id == self.node))
+    }
+
     /// With the key in use; if that is another's by now, with the one in a file that opens it.
     fn open_keyring(&self, view: &View<'_>) -> Result<(), Box<dyn std::error::Error>> {
         let mut why = match self.sealer.reload(view)? {
@@ -52,7 +57,36 @@ impl Follower {
         match why {
             // An empty keyring: the node has not caught up yet.
             None | Some(keyring::KeyringError::Empty) => Ok(()),
+            // The node replays the log from before it joined, when the cluster may have had an earlier key.
+            Some(keyring::KeyringError::WrongClusterKey { .. }) if !self.has_joined(view)? => Ok(()),
             Some(error) => Err(error.into()),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::single_node::one_node;
+    use crate::trust::ClusterKey;
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn another_cluster_key_is_an_error_only_in_states_after_the_join() {
+        let (_data, member) = one_node().await;
+        let folder = tempfile::tempdir().unwrap();
+        let files = NodeFiles::new(folder.path(), None);
+        let fill = |bytes: &mut [u8]| bytes.fill(7);
+        files.store_key(&ClusterKey::generate(&fill)).unwrap();
+        let open_as = |node| {
+            let sealer = Arc::new(KeyringSealer::new(fill));
+            let follower = Follower { node, sealer, gate: Arc::default(), files: files.clone() };
+            let state = member.cluster.shared.view().unwrap();
+            let result = follower.open_keyring(&View::open(&state, &*follower.sealer, Timestamp(0)).unwrap());
+            assert!(follower.sealer.is_sealed());
+            result.map_err(|error| error.to_string())
+        };
+        assert!(open_as(member.cluster.node).unwrap_err().contains("wrong cluster key"));
+        assert_eq!(open_as(member.cluster.node + 1), Ok(()));
+        member.shutdown().await;
     }
 }

@@ -10,8 +10,19 @@ use woad_tests::peer::{self, Called, Identity};
 use crate::world::World;
 
 /// Every call that is for members.
-const MEMBERS: [&str; 10] =
-    ["Append", "Vote", "PreVote", "Transfer", "Snapshot", "Propose", "ReadIndex", "Hello", "Remove", "TransferLeader"];
+const MEMBERS: [&str; 11] = [
+    "Append",
+    "Vote",
+    "PreVote",
+    "Transfer",
+    "Snapshot",
+    "Propose",
+    "ReadIndex",
+    "Hello",
+    "ProbeDisk",
+    "Remove",
+    "TransferLeader",
+];
 
 fn refused(called: Called) -> bool {
     matches!(called, Called::CutOff | Called::Status(peer::UNAUTHENTICATED | peer::PERMISSION_DENIED))

@@ -24,8 +24,24 @@ pub(crate) struct Injected(Child);
 impl Injected {
     /// Every flush of the node from now on does this instead, as strace says it.
     pub(crate) async fn into(node: &Node, what: &str) -> Result<Self> {
-        let process = node.process()?;
+        Self::attach(Command::new("strace"), node, what).await
+    }
+
+    /// Affects only the flushes of the node's write-ahead log.
+    pub(crate) async fn into_log(node: &Node, what: &str) -> Result<Self> {
         let mut command = Command::new("strace");
+        for entry in fs::read_dir(node.data().join("db"))? {
+            let path = entry?.path();
+            if path.extension().is_some_and(|extension| extension == "log") {
+                command.arg("-P").arg(path);
+            }
+        }
+        ensure!(command.get_args().next().is_some(), "the node has no write-ahead log");
+        Self::attach(command, node, what).await
+    }
+
+    async fn attach(mut command: Command, node: &Node, what: &str) -> Result<Self> {
+        let process = node.process()?;
         command.args(["-f", "-qq", "-o", "/dev/null", "-e", "trace=fdatasync,fsync", "-e"]);
         command.arg(format!("inject=fdatasync,fsync:{what}")).arg("-p").arg(process.to_string());
         let child = command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null()).spawn()?;

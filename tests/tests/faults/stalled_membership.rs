@@ -1,11 +1,11 @@
-//! Membership changes that are recorded but cannot commit, because a remaining voter fails after the quorum check.
+//! Membership changes while a member's disk hangs, from before the quorum check or only after it.
 
 use std::fs;
 use std::process::Output;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
-use serde_json::Value;
+use serde_json::{Value, json};
 use woad_tests::{Node, eventually};
 
 use crate::disk::{Injected, can_trace};
@@ -14,6 +14,8 @@ use crate::world::{World, woadctl};
 const LIMIT: Duration = Duration::from_secs(30);
 /// The exit code of `woadctl` for an unknown outcome.
 const OUTCOME_UNKNOWN: i32 = 4;
+/// Makes strace delay a flush for longer than any test runs.
+const HANG: &str = "delay_enter=600000000";
 
 /// Runs `woadctl cluster` on one follower's id while the other follower's flushes hang, then lets them complete and waits
 /// for the change to take effect. Returns the command's output and the index of the follower that it named.
@@ -21,14 +23,19 @@ async fn change_during_stall(world: &World, arguments: &[&str]) -> Result<(Outpu
     let leader = world.cluster.leader(&[0, 1, 2]).await?;
     let (target, stalled) = ((leader + 1) % 3, (leader + 2) % 3);
     let id = world.node(target).figure("node").await?.to_string();
-    // It still responds to greetings, so the quorum check passes.
-    let injected = Injected::into(world.node(stalled), "delay_enter=600000000").await?;
-    let output = woadctl(world.node(leader), &[&["cluster"], arguments, &[&id]].concat()).await?;
+    // The quorum check writes to another file and passes, as if the disk failed just after it.
+    let injected = Injected::into_log(world.node(stalled), HANG).await?;
+    let output = cluster(world.node(leader), arguments, &id).await?;
     ensure!(voters(world.node(leader)).await? == 3, "the change did not stall: {}", stderr(&output));
     drop(injected);
     let is_settled = async || voters(world.node(stalled)).await.ok().filter(|voters| *voters == 2);
     eventually("two voters remain", LIMIT, is_settled).await.with_context(|| stderr(&output))?;
     Ok((output, target))
+}
+
+/// Runs and confirms a `woadctl cluster` command on the member `id`.
+async fn cluster(node: &Node, arguments: &[&str], id: &str) -> Result<Output> {
+    woadctl(node, &[&["cluster"], arguments, &["--yes", id]].concat()).await
 }
 
 async fn voters(node: &Node) -> Result<usize> {
@@ -49,7 +56,7 @@ async fn a_removal_returns_the_new_recovery_bundle_although_a_voters_flush_hangs
     let mut world = World::new().await?;
     let folder = tempfile::tempdir()?;
     let path = folder.path().join("bundle.json").display().to_string();
-    let (output, removed) = change_during_stall(&world, &["remove", "--yes", "--bundle", &path]).await?;
+    let (output, removed) = change_during_stall(&world, &["remove", "--bundle", &path]).await?;
     ensure!(output.status.success(), "{}", stderr(&output));
 
     let bundle: Value = serde_json::from_slice(&fs::read(&path)?)?;
@@ -69,9 +76,113 @@ async fn a_demotion_has_an_unknown_outcome_while_a_voters_flush_hangs() -> Resul
         return Ok(());
     }
     let world = World::new().await?;
-    let (output, _) = change_during_stall(&world, &["demote", "--yes"]).await?;
+    let (output, _) = change_during_stall(&world, &["demote"]).await?;
     let message = stderr(&output);
     ensure!(output.status.code() == Some(OUTCOME_UNKNOWN), "{}: {message}", output.status);
     ensure!(message.matches("not known").count() == 1 && message.contains("may still take effect"), "{message}");
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_change_that_depends_on_a_hung_disk_is_rejected() -> Result<()> {
+    if !can_trace()? {
+        return Ok(());
+    }
+    let world = World::new().await?;
+    let leader = world.cluster.leader(&[0, 1, 2]).await?;
+    let (follower, stalled) = ((leader + 1) % 3, (leader + 2) % 3);
+    let id = async |index| anyhow::Ok(world.node(index).figure("node").await?.to_string());
+    let (leader_id, follower_id, stalled_id) = (id(leader).await?, id(follower).await?, id(stalled).await?);
+    let injected = Injected::into(world.node(stalled), HANG).await?;
+    let outputs = tokio::try_join!(
+        cluster(world.node(follower), &["remove", "--destroyed"], &follower_id),
+        cluster(world.node(follower), &["remove", "--destroyed"], &leader_id),
+        cluster(world.node(leader), &["demote"], &follower_id),
+        cluster(world.node(stalled), &["demote"], &follower_id),
+    )?;
+    for output in <[Output; 4]>::from(outputs) {
+        let message = stderr(&output);
+        let reason = format!("node {stalled_id} did not complete a test write");
+        ensure!(!output.status.success() && message.contains(&reason), "{}: {message}", output.status);
+    }
+    world.cluster.client(leader, &world.realm, "still-writable").await?;
+    ensure!(voters(world.node(leader)).await? == 3, "a rejected change took effect");
+
+    // The other two voters are a quorum without the hung one.
+    let demoted = cluster(world.node(leader), &["demote"], &stalled_id).await?;
+    ensure!(demoted.status.success(), "{}", stderr(&demoted));
+    drop(injected);
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn leadership_is_not_transferred_to_a_voter_whose_disk_hangs() -> Result<()> {
+    if !can_trace()? {
+        return Ok(());
+    }
+    let world = World::new().await?;
+    let leader = world.cluster.leader(&[0, 1, 2]).await?;
+    // Of two followers that are caught up, the one with the higher id is preferred.
+    let followers: Vec<&Node> = world.others(leader).collect();
+    let injected = Injected::into(followers[1], HANG).await?;
+    let response = world.node(leader).admin.post("/v1/cluster/transfer", &json!({})).await?.expect(200)?.json()?;
+    ensure!(response["leader"] == followers[0].figure("node").await?, "{response}");
+    drop(injected);
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_promotion_waits_for_a_hung_disk_without_blocking_other_promotions() -> Result<()> {
+    if !can_trace()? {
+        return Ok(());
+    }
+    let world = World::new().await?;
+    let leader = world.node(world.cluster.leader(&[0, 1, 2]).await?);
+    let readers: Vec<&Node> = world.others(leader.place).collect();
+    let mut ids = Vec::new();
+    for reader in &readers {
+        let id = reader.figure("node").await?.to_string();
+        let demoted = cluster(leader, &["demote"], &id).await?;
+        ensure!(demoted.status.success(), "{}", stderr(&demoted));
+        ids.push(id);
+    }
+    let wait_for_voters = async |count| {
+        let has_count = async || voters(leader).await.ok().filter(|voters| *voters == count);
+        eventually("a promotion completes", LIMIT, has_count).await
+    };
+    // The leader promotes the node with the lower id first.
+    let injected = Injected::into(readers[0], HANG).await?;
+    let promote = async |id: &str| woadctl(leader, &["cluster", "promote", id]).await;
+    let promote_other = async {
+        let is_postponed = async || leader.log().contains("a promotion is postponed").then_some(());
+        eventually("the leader postpones the promotion", LIMIT, is_postponed).await?;
+        promote(&ids[1]).await?;
+        wait_for_voters(2).await?;
+        world.cluster.client(leader.place, &world.realm, "still-writable").await?;
+        ensure!(
+            readers[0].admin.get("/metrics").await.is_ok(),
+            "the other promotion waited until the hung node exited"
+        );
+        drop(injected);
+        wait_for_voters(3).await
+    };
+    tokio::try_join!(promote(&ids[0]), promote_other)?;
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leader_whose_disk_hangs_is_removed_at_the_first_attempt() -> Result<()> {
+    if !can_trace()? {
+        return Ok(());
+    }
+    let mut world = World::new().await?;
+    let leader = world.cluster.leader(&[0, 1, 2]).await?;
+    let (id, follower) = (world.node(leader).figure("node").await?.to_string(), (leader + 1) % 3);
+    let injected = Injected::into(world.node(leader), HANG).await?;
+    let removed = cluster(world.node(follower), &["remove", "--destroyed"], &id).await?;
+    ensure!(removed.status.success(), "{}", stderr(&removed));
+    world.cluster.client(follower, &world.realm, "still-writable").await?;
+    drop(injected);
+    world.cluster.nodes[leader].kill().await?;
     world.cluster.finish().await
 }
