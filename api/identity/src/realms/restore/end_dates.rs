@@ -67,7 +67,7 @@ pub fn apply_held(tx: &mut Tx<'_>, key: &(RealmId, UserId, GroupId), caller: &Ca
     Ok(TxDecision::Commit(Ok(applied)))
 }
 
-/// What has become of the account, membership or role of a held date.
+/// The current status of the account, membership or role of a held date.
 #[derive(Clone, Copy, Debug)]
 pub struct HeldStatus {
     /// The end date that is in effect; zero if there is none, and `None` if the account, membership or role was removed.
@@ -76,7 +76,7 @@ pub struct HeldStatus {
     pub is_superseded: bool,
 }
 
-/// What has become of the account or membership of a held date.
+/// The current status of the account or membership of a held date.
 pub(crate) fn held_end_date_status(read: &impl Read, held: &Stored<HeldEndDates>) -> Result<HeldStatus, Abort> {
     let (realm, user, group) = &held.key;
     Ok(if *group == ROOT {

@@ -205,7 +205,7 @@ fn unchanged_grant(read: &impl Read, held: &Stored<HeldRoleEnds>) -> Result<Opti
     Ok(Grant::get(read, &held.key)?.filter(|grant| grant.ends_ms() == held.row.extended_ms))
 }
 
-/// What has become of the role of a held date.
+/// The current status of the role of a held date.
 pub(crate) fn held_role_end_status(read: &impl Read, held: &Stored<HeldRoleEnds>) -> Result<HeldStatus, Abort> {
     let current_end_ms = Grant::get(read, &held.key)?.map(|grant| grant.ends_ms());
     Ok(HeldStatus { current_end_ms, is_superseded: unchanged_grant(read, held)?.is_none() })
