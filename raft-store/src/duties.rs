@@ -162,20 +162,20 @@ impl Duties {
         if !self.leads() {
             return;
         }
-        if let Some((why, to)) = self.cluster.unfit_to_lead() {
-            tracing::error!(why, "leadership is given away");
-            drop(self.cluster.transfer_as_leader(to).await);
-            return;
-        }
-        // A probe can take seconds, so it must not hold the lock, which a stopping leader needs for its handover.
-        let probed = match self.next_step() {
-            Some(Step::Promote(id)) => self.cluster.probe_for_promotion(id).await.then_some(id),
-            Some(_) => None,
-            None => return,
+        // A probe can take seconds and must not delay a handover: it ends when this leader becomes unfit, and it does not
+        // hold the lock, which a stopping leader needs.
+        let checked = tokio::select! {
+            biased;
+            (why, to) = self.wait_until_unfit() => {
+                tracing::error!(why, "leadership is given away");
+                drop(self.cluster.transfer_as_leader(to).await);
+                return;
+            }
+            step = self.next_checked_step() => step,
         };
+        let Some(checked) = checked else { return };
         let Ok(change) = self.cluster.change.try_lock() else { return };
-        let is_unprobed = |step: &Step| matches!(step, Step::Promote(id) if probed != Some(*id));
-        let step = self.next_step().filter(|step| self.leads() && !is_unprobed(step));
+        let step = self.next_step().filter(|step| self.leads() && *step == checked);
         if let Some(Step::HandOver) = step {
             drop(change);
             drop(self.cluster.transfer_as_leader(0).await);
@@ -183,6 +183,28 @@ impl Duties {
             && let Err(error) = self.take(step).await
         {
             tracing::warn!(%error, "a step of membership failed; it will be tried again");
+        }
+    }
+
+    /// Waits until this node leads although it should not. Returns the result of [`Cluster::unfit_to_lead`].
+    async fn wait_until_unfit(&self) -> (&'static str, u64) {
+        loop {
+            if self.leads()
+                && let Some(handover) = self.cluster.unfit_to_lead()
+            {
+                return handover;
+            }
+            tokio::time::sleep(MEMBERSHIP).await;
+        }
+    }
+
+    /// The next step, unless another change is in progress or the step promotes a node that fails the disk probe.
+    async fn next_checked_step(&self) -> Option<Step> {
+        // While another change holds the lock, every round would repeat the probe in vain.
+        drop(self.cluster.change.try_lock().ok()?);
+        match self.next_step()? {
+            Step::Promote(id) => self.cluster.probe_for_promotion(id).await.then_some(Step::Promote(id)),
+            step => Some(step),
         }
     }
 
@@ -375,6 +397,7 @@ impl Duties {
 }
 
 /// A step of membership.
+#[derive(PartialEq, Eq)]
 enum Step {
     Expel(u64),
     Learn(u64, String),

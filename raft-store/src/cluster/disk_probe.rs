@@ -26,6 +26,7 @@ pub(super) fn describe_failure(nodes: &[u64]) -> String {
 impl Cluster {
     /// Probes a node that is about to become a voter. If it fails, its promotion is postponed.
     pub(crate) async fn probe_for_promotion(&self, node: u64) -> bool {
+        tracing::info!(node, "probing a node's disk before its promotion");
         let can_write = self.can_write(node).await;
         if !can_write {
             tracing::warn!(node, why = describe_failure(&[node]), "a promotion is postponed");

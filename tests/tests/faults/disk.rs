@@ -40,6 +40,13 @@ impl Injected {
         Self::attach(command, node, what).await
     }
 
+    /// Affects only the flushes of the sentinel file. A disk probe writes to it, and a node does not exit when they hang.
+    pub(crate) async fn into_sentinel(node: &Node, what: &str) -> Result<Self> {
+        let mut command = Command::new("strace");
+        command.arg("-P").arg(node.data().join("sentinel"));
+        Self::attach(command, node, what).await
+    }
+
     async fn attach(mut command: Command, node: &Node, what: &str) -> Result<Self> {
         let process = node.process()?;
         command.args(["-f", "-qq", "-o", "/dev/null", "-e", "trace=fdatasync,fsync", "-e"]);

@@ -4,7 +4,7 @@ use std::fs;
 use std::process::Output;
 use std::time::Duration;
 
-use anyhow::{Context as _, Result, ensure};
+use anyhow::{Context as _, Result, bail, ensure};
 use serde_json::{Value, json};
 use woad_tests::{Node, eventually};
 
@@ -16,6 +16,8 @@ const LIMIT: Duration = Duration::from_secs(30);
 const OUTCOME_UNKNOWN: i32 = 4;
 /// Makes strace delay a flush for longer than any test runs.
 const HANG: &str = "delay_enter=600000000";
+const PROBE_STARTED: &str = "probing a node's disk before its promotion";
+const PROBE_FAILED: &str = "a promotion is postponed";
 
 /// Runs `woadctl cluster` on one follower's id while the other follower's flushes hang, then lets them complete and waits
 /// for the change to take effect. Returns the command's output and the index of the follower that it named.
@@ -42,6 +44,49 @@ async fn voters(node: &Node) -> Result<usize> {
     let status = node.status().await?;
     let members = status["members"].as_array().context("the status has no members")?;
     Ok(members.iter().filter(|member| member["voter"] == true).count())
+}
+
+async fn wait_for_log(node: &Node, message: &str) -> Result<()> {
+    eventually(message, LIMIT, async || node.log().contains(message).then_some(())).await.map(drop)
+}
+
+/// Runs `disrupt` with the index of a leader that is probing a hung learner, and requires that the leader logs `message`
+/// before a probe ends. A busy machine can miss the probe, so the scenario is then repeated. A leader that waits for the
+/// probe fails every time.
+async fn expect_log_during_probe(message: &str, disrupt: impl AsyncFn(&mut World, usize) -> Result<()>) -> Result<()> {
+    for _ in 0..3 {
+        let mut world = World::new().await?;
+        let leader = world.cluster.leader(&[0, 1, 2]).await?;
+        let (node, learner) = (world.node(leader), world.node((leader + 1) % 3));
+        let id = learner.figure("node").await?.to_string();
+        let demoted = cluster(node, &["demote"], &id).await?;
+        ensure!(demoted.status.success(), "{}", stderr(&demoted));
+        let injected = Injected::into_sentinel(learner, HANG).await?;
+
+        // The log already has the probes of the cluster's formation.
+        let start = node.log().len();
+        let is_probing = async || node.log().split_off(start).contains(PROBE_STARTED).then_some(());
+        let path = format!("/v1/cluster/members/{id}/promote");
+        let promote = async {
+            // The request goes to the other voter, because a stopping leader first waits for its own requests.
+            world.node((leader + 2) % 3).admin.order(&path).await?.expect(200)?;
+            std::future::pending::<Result<()>>().await
+        };
+        tokio::select! {
+            result = promote => result?,
+            result = eventually("the probe starts", LIMIT, is_probing) => result.map(drop)?,
+        }
+        disrupt(&mut world, leader).await?;
+        let log = world.node(leader).log().split_off(start);
+        ensure!(voters(world.node((leader + 2) % 3)).await? == 2, "the learner passed the probe: {log}");
+        drop(injected);
+        world.cluster.finish().await?;
+        if log.split_once(message).is_some_and(|(before, _)| before.rfind(PROBE_STARTED) > before.rfind(PROBE_FAILED)) {
+            return Ok(());
+        }
+        println!("{log}");
+    }
+    bail!("the leader did not log {message:?} during a probe")
 }
 
 fn stderr(output: &Output) -> String {
@@ -151,18 +196,14 @@ async fn a_promotion_waits_for_a_hung_disk_without_blocking_other_promotions() -
         eventually("a promotion completes", LIMIT, has_count).await
     };
     // The leader promotes the node with the lower id first.
-    let injected = Injected::into(readers[0], HANG).await?;
+    let injected = Injected::into_sentinel(readers[0], HANG).await?;
     let promote = async |id: &str| woadctl(leader, &["cluster", "promote", id]).await;
     let promote_other = async {
-        let is_postponed = async || leader.log().contains("a promotion is postponed").then_some(());
-        eventually("the leader postpones the promotion", LIMIT, is_postponed).await?;
+        wait_for_log(leader, PROBE_FAILED).await?;
         promote(&ids[1]).await?;
         wait_for_voters(2).await?;
         world.cluster.client(leader.place, &world.realm, "still-writable").await?;
-        ensure!(
-            readers[0].admin.get("/metrics").await.is_ok(),
-            "the other promotion waited until the hung node exited"
-        );
+        ensure!(voters(leader).await? == 2, "the node with the hung disk was promoted");
         drop(injected);
         wait_for_voters(3).await
     };
@@ -185,4 +226,36 @@ async fn a_leader_whose_disk_hangs_is_removed_at_the_first_attempt() -> Result<(
     drop(injected);
     world.cluster.nodes[leader].kill().await?;
     world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_stopping_leader_hands_over_while_it_probes_a_hung_learner() -> Result<()> {
+    if !can_trace()? {
+        return Ok(());
+    }
+    let restart = async |world: &mut World, leader: usize| {
+        world.cluster.nodes[leader].terminate().await?;
+        world.cluster.nodes[leader].start(None)
+    };
+    expect_log_during_probe("leadership handed over", restart).await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_leader_whose_disk_hangs_starts_its_handover_while_it_probes_a_hung_learner() -> Result<()> {
+    const HANDOVER_STARTED: &str = "leadership is given away";
+    if !can_trace()? {
+        return Ok(());
+    }
+    let hang = async |world: &mut World, leader: usize| {
+        let injected = Injected::into_log(world.node(leader), HANG).await?;
+        let release = async {
+            let result = wait_for_log(world.node(leader), HANDOVER_STARTED).await;
+            drop(injected);
+            result
+        };
+        // The write only makes the leader flush its log; it may succeed or fail.
+        let (_, result) = tokio::join!(world.cluster.client(leader, &world.realm, "stalled"), release);
+        result
+    };
+    expect_log_during_probe(HANDOVER_STARTED, hang).await
 }
