@@ -41,6 +41,8 @@ pub struct Membership {
     pub id: u64,
     /// Whether it votes.
     pub voter: bool,
+    /// Whether it is a voter whose promotion is not committed yet.
+    pub is_promotion_pending: bool,
     /// Where its peer listener is.
     pub address: String,
 }
@@ -93,6 +95,9 @@ pub struct ClusterHealth {
     pub summary: String,
     /// What is wrong, worst first.
     pub findings: Vec<Finding>,
+    /// The members whose promotion is not committed yet. They count towards the quorum that is needed, but not among the
+    /// voters of a healthy cluster.
+    pub pending_promotions: Vec<u64>,
 }
 
 /// Judges a cluster by what its members say. `reports` holds the newest report of each member that was heard.
@@ -112,6 +117,8 @@ pub fn judge(members: &[Membership], reports: &BTreeMap<u64, MemberReport>) -> C
             }
         }
     }
+    let pending = voters.iter().filter(|voter| voter.is_promotion_pending).map(|voter| voter.id);
+    let health = ClusterHealth { pending_promotions: pending.collect(), ..ClusterHealth::default() };
     if reached <= voters.len() / 2 || !served {
         let (all, needed) = (voters.len(), voters.len() / 2 + 1);
         let why = if reached < needed {
@@ -120,21 +127,19 @@ pub fn judge(members: &[Membership], reports: &BTreeMap<u64, MemberReport>) -> C
             "no node leads".to_owned()
         };
         findings.insert(0, no_quorum(reached, needed));
-        return ClusterHealth {
-            condition: Condition::NoQuorum,
-            summary: format!("NO QUORUM: {why}; nothing can be written"),
-            findings,
-        };
+        let summary = format!("NO QUORUM: {why}; nothing can be written");
+        return ClusterHealth { findings, ..health }.with_summary(Condition::NoQuorum, summary);
     }
     if findings.is_empty() {
         // An older report may be from before the last election.
         let newest = reports.values().filter(|report| report.leader.is_some()).min_by_key(|report| report.age);
         let leader = newest.and_then(|report| report.leader);
         let leads = leader.map(|leader| format!(", node {leader} leads")).unwrap_or_default();
-        let voters = if voters.len() == 1 { "1 voter".to_owned() } else { format!("{} voters", voters.len()) };
-        return ClusterHealth { summary: format!("healthy: {voters}{leads}"), ..ClusterHealth::default() };
+        let committed = voters.len() - health.pending_promotions.len();
+        let voters = if committed == 1 { "1 voter".to_owned() } else { format!("{committed} voters") };
+        return health.with_summary(Condition::Healthy, format!("healthy: {voters}{leads}"));
     }
-    ClusterHealth::default().with(findings)
+    health.with(findings)
 }
 
 impl ClusterHealth {
@@ -145,14 +150,21 @@ impl ClusterHealth {
         if self.condition != Condition::NoQuorum
             && let Some(first) = self.findings.first()
         {
-            self.condition = Condition::Degraded;
             let more = match self.findings.len() - 1 {
                 0 => String::new(),
                 more => format!(" (and {more} more)"),
             };
-            self.summary = format!("degraded: {}{more}", first.what);
+            let summary = format!("degraded: {}{more}", first.what);
+            return self.with_summary(Condition::Degraded, summary);
         }
         self
+    }
+
+    /// Sets the condition and its summary, to which the pending promotions are appended.
+    fn with_summary(self, condition: Condition, mut summary: String) -> Self {
+        let effect = if condition == Condition::Healthy { "" } else { " and already counts towards the quorum" };
+        summary.extend(self.pending_promotions.iter().map(|node| format!("; node {node} is being promoted{effect}")));
+        Self { condition, summary, ..self }
     }
 }
 

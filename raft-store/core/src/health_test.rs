@@ -1,7 +1,9 @@
 use super::*;
 
 fn members(count: u64) -> Vec<Membership> {
-    (1..=count).map(|id| Membership { id, voter: true, address: format!("n{id}:7443") }).collect()
+    (1..=count)
+        .map(|id| Membership { id, voter: true, is_promotion_pending: false, address: format!("n{id}:7443") })
+        .collect()
 }
 
 fn well() -> MemberReport {
@@ -122,7 +124,7 @@ fn each_state_has_one_verdict_and_a_way_out() {
 #[test]
 fn a_learner_counts_for_no_quorum_and_is_missed() {
     let mut members = members(3);
-    members.push(Membership { id: 4, voter: false, address: "n4:7443".to_owned() });
+    members.push(Membership { id: 4, voter: false, is_promotion_pending: false, address: "n4:7443".to_owned() });
     let mut reports: BTreeMap<u64, MemberReport> = (1..=4).map(|id| (id, well())).collect();
     assert_eq!(judge(&members, &reports).condition, Condition::Healthy);
     silent_since(&mut reports, 4, 5);
@@ -137,4 +139,24 @@ fn the_newest_report_names_the_leader() {
     let report = |leader, age| MemberReport { has_quorum: true, leader: Some(leader), age, ..MemberReport::default() };
     let reports = [(1, report(1, SILENT_AFTER / 2)), (2, report(2, Duration::ZERO))].into();
     assert_eq!(judge(&members(2), &reports).summary, "healthy: 2 voters, node 2 leads");
+}
+
+#[test]
+fn every_summary_names_a_pending_promotion_once() {
+    let mut members = members(3);
+    members[2].is_promotion_pending = true;
+    let health = |running: u64| judge(&members, &(1..=running).map(|id| (id, well())).collect());
+    assert_eq!(health(3).with(Vec::new()).summary, "healthy: 2 voters, node 1 leads; node 3 is being promoted");
+    assert_eq!(health(2).findings[0].what, "node 3 is silent");
+
+    let added =
+        Finding { code: "backup", node: None, what: "no backup".to_owned(), remedy: String::new(), seconds: None };
+    for (running, start) in [
+        (3, "degraded: no backup"),
+        (2, "degraded: node 3 is silent (and 1 more)"),
+        (1, "NO QUORUM: 1 of 3 voters can be reached from here; nothing can be written"),
+    ] {
+        let expected = format!("{start}; node 3 is being promoted and already counts towards the quorum");
+        assert_eq!(health(running).with(vec![added.clone()]).summary, expected);
+    }
 }

@@ -69,18 +69,18 @@ fn votes(halves: &[BTreeSet<u64>], node: u64) -> bool {
     halves.first().is_some_and(|before| before.contains(&node))
 }
 
-impl Cluster {
-    /// The members whose promotion has begun and is not committed. Raft already needs their votes, but the cluster cannot rely
-    /// on them to survive a failure.
-    pub(crate) fn pending_voters(&self) -> Vec<u64> {
-        let metrics = self.raft.metrics().borrow_watched().clone();
-        let halves = metrics.committed_membership_config.membership().get_joint_config();
-        let (committed, pending): (Vec<u64>, Vec<u64>) =
-            metrics.membership_config.voter_ids().partition(|id| votes(halves, *id));
-        // A node that is catching up may not know yet that any of the present voters is committed.
-        if committed.is_empty() { Vec::new() } else { pending }
-    }
+/// The members whose promotion has begun and is not committed. Raft already needs their votes, but the cluster cannot rely
+/// on them to survive a failure.
+pub(super) fn pending_voters(metrics: &openraft::RaftMetrics<crate::types::TypeConfig>) -> Vec<u64> {
+    let halves = metrics.committed_membership_config.membership().get_joint_config();
+    let (committed, pending): (Vec<u64>, Vec<u64>) =
+        metrics.membership_config.voter_ids().partition(|id| votes(halves, *id));
+    // A node that is catching up replays past promotions, and may not know yet that any of the voters is committed.
+    let is_catching_up = metrics.local_committed < metrics.cluster_committed || committed.is_empty();
+    if is_catching_up { Vec::new() } else { pending }
+}
 
+impl Cluster {
     /// Whether an operator has confirmed the custody of the recovery bundle, according to this replica.
     fn custody_confirmed(&self) -> bool {
         let confirmed = || -> Option<bool> {
@@ -125,7 +125,7 @@ impl ClusterControl for Cluster {
                 leader: metrics.current_leader == Some(*id),
                 matched,
                 last_ack_ms: ack.map(|ack| u64::try_from(ack.as_millis()).unwrap_or(u64::MAX)),
-                missed_calls: self.reach.missed(*id),
+                missed_calls: self.reach.silent_seconds(*id),
                 disk: if own { Some(room.space) } else { heard.as_ref().map(|heard| heard.disk) },
                 supports: if own { Some(Level::SUPPORTED.0) } else { heard.as_ref().map(|heard| heard.supports.0) },
                 version: if own { Some(self.version.clone()) } else { heard.map(|heard| heard.version) },
@@ -276,6 +276,26 @@ mod tests {
             "{summary}"
         );
         node.shutdown().await;
+    }
+
+    #[tokio::test(flavor = "multi_thread")]
+    async fn a_node_that_replays_the_log_reports_no_past_promotion() {
+        let (_folder, node) = one_node().await;
+        let wait = node.raft.wait(None);
+        let mut metrics = wait.metrics(|metrics| metrics.local_committed.is_some(), "a commit").await.unwrap();
+        node.shutdown().await;
+        // The log ends with the first of a promotion's two entries.
+        let last = metrics.local_committed;
+        let nodes =
+            std::collections::BTreeMap::from([1, 2].map(|id| (id, PeerNode { address: format!("n{id}:7443") })));
+        let joint = crate::types::Membership::new(vec![[1].into(), [1, 2].into()], nodes).unwrap();
+        metrics.membership_config = crate::types::StoredMembership::new(last, joint).into();
+        metrics.committed_membership_config = metrics.membership_config.clone();
+        metrics.cluster_committed = last;
+        assert_eq!(pending_voters(&metrics), [2]);
+
+        metrics.cluster_committed.as_mut().unwrap().index += 1;
+        assert!(pending_voters(&metrics).is_empty());
     }
 
     #[test]

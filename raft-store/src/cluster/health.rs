@@ -6,9 +6,10 @@ use std::time::Duration;
 use openraft::async_runtime::WatchReceiver;
 use parking_lot::Mutex;
 use raft_store_core::cluster::DiskSpace;
-use raft_store_core::health::{ClusterHealth, Condition, MemberReport, Membership, SILENT_AFTER, judge};
+use raft_store_core::health::{ClusterHealth, MemberReport, Membership, SILENT_AFTER, judge};
 
 use super::Cluster;
+use super::control::pending_voters;
 use crate::proto;
 
 /// Reports that are taken from one message at most: more than a cluster has members.
@@ -89,7 +90,7 @@ impl Cluster {
         let fault = fault.or_else(|| self.shared.database.faults.first().map(|fault| fault.to_string()));
         let fault = fault.or_else(|| self.sealer.is_sealed().then(|| "it lacks the cluster key".to_owned()));
         let stalls = || self.sync.stalled_for() > super::SYNC_STALL;
-        let others = self.members().into_iter().map(|(id, _)| (id, self.reach.missed(id)));
+        let others = self.members().into_iter().map(|(id, _)| (id, self.reach.silent_seconds(id)));
         // A node that has just started is not cut off yet.
         let age = self.freshness.age().unwrap_or_else(|| self.env.boot().saturating_sub(self.reports.started));
         MemberReport {
@@ -129,58 +130,14 @@ impl Cluster {
 
     /// The verdict on the whole cluster, from what this node knows. Never waits.
     pub(crate) fn cluster_health(&self) -> ClusterHealth {
-        let voters = self.voters();
-        let members = self.members().into_iter().map(|(id, node)| Membership {
+        let metrics = self.raft.metrics().borrow_watched().clone();
+        let (config, pending) = (&metrics.membership_config, pending_voters(&metrics));
+        let members = config.nodes().map(|(&id, node)| Membership {
             id,
-            voter: voters.contains(&id),
-            address: node.address,
+            voter: config.voter_ids().any(|voter| voter == id),
+            is_promotion_pending: pending.contains(&id),
+            address: node.address.clone(),
         });
-        judge_with_promotions(members.collect(), &self.pending_voters(), &self.reports())
-    }
-}
-
-/// The verdict on a cluster in which the promotions of `pending` are not committed. They count towards the quorum that is
-/// needed, and not among the voters of a healthy cluster.
-fn judge_with_promotions(
-    mut members: Vec<Membership>,
-    pending: &[u64],
-    reports: &BTreeMap<u64, MemberReport>,
-) -> ClusterHealth {
-    let mut health = judge(&members, reports);
-    if health.condition == Condition::Healthy && !pending.is_empty() {
-        for member in members.iter_mut().filter(|member| pending.contains(&member.id)) {
-            member.voter = false;
-        }
-        health = judge(&members, reports);
-    }
-    let effect = if health.condition == Condition::Healthy { "" } else { " and already counts towards the quorum" };
-    // The summary of a degraded cluster is made from its first finding.
-    let text = match health.findings.first_mut() {
-        Some(finding) if health.condition == Condition::Degraded => &mut finding.what,
-        _ => &mut health.summary,
-    };
-    text.extend(pending.iter().map(|node| format!("; node {node} is being promoted{effect}")));
-    health.with(Vec::new())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn the_summary_names_a_pending_promotion() {
-        let members = || (1..=3).map(|id| Membership { id, voter: true, address: format!("n{id}:7443") }).collect();
-        let report = MemberReport { has_quorum: true, leader: Some(1), ..MemberReport::default() };
-        let reports = (1..=3).map(|id| (id, report.clone())).collect();
-        let summary = |pending: &[u64]| judge_with_promotions(members(), pending, &reports).summary;
-        assert_eq!(summary(&[3]), "healthy: 2 voters, node 1 leads; node 3 is being promoted");
-        assert_eq!(summary(&[]), "healthy: 3 voters, node 1 leads");
-
-        let without_third = (1..=2).map(|id| (id, report.clone())).collect();
-        let degraded = judge_with_promotions(members(), &[3], &without_third).with(Vec::new()).summary;
-        assert!(
-            degraded.starts_with("degraded") && degraded.contains("node 3 is being promoted and already"),
-            "{degraded}"
-        );
+        judge(&members.collect::<Vec<_>>(), &self.reports())
     }
 }

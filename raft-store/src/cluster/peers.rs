@@ -124,7 +124,7 @@ impl Cluster {
                 // Any word of its own will do.
                 let answered =
                     answer.as_ref().is_ok_and(|answer| !answer.as_ref().is_err_and(|it| it.source().is_some()));
-                self.reach.called(id, answered);
+                self.reach.called(id, sent, answered);
                 let answer = match answer {
                     Ok(Ok(answer)) => answer,
                     Ok(Err(status)) if crate::net::says_removed(&status) => {

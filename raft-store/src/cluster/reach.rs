@@ -20,26 +20,48 @@ const SAYS: Duration = Duration::from_millis(800);
 /// For how long a follower's word counts.
 const FRESH: Duration = Duration::from_secs(1);
 
+/// Consecutive calls that a member did not answer.
+struct MissedCalls {
+    count: u32,
+    /// When the first and the last of them were sent, in boot time.
+    first: Duration,
+    last: Duration,
+}
+
 /// What this node knows of it.
 #[derive(Default)]
 pub(crate) struct Reach {
     /// Calls in a row that each member did not answer.
-    missed: Mutex<BTreeMap<u64, u32>>,
+    missed: Mutex<BTreeMap<u64, MissedCalls>>,
     /// When each follower last said that it does not reach this leader, in boot time.
     complaints: Mutex<BTreeMap<u64, Duration>>,
 }
 
 impl Reach {
-    /// A call to a member was answered, or was not.
-    pub(crate) fn called(&self, node: u64, answered: bool) {
+    /// Records whether a member responded to the call that was sent at the boot time `sent`.
+    pub(crate) fn called(&self, node: u64, sent: Duration, answered: bool) {
         let mut missed = self.missed.lock();
-        let missed = missed.entry(node).or_default();
-        *missed = if answered { 0 } else { missed.saturating_add(1) };
+        if answered {
+            missed.remove(&node);
+        } else {
+            let calls = missed.entry(node).or_insert(MissedCalls { count: 0, first: sent, last: sent });
+            calls.count = calls.count.saturating_add(1);
+            calls.last = calls.last.max(sent);
+        }
     }
 
     /// How many calls a member has left unanswered since it last answered one.
-    pub(crate) fn missed(&self, node: u64) -> u32 {
-        self.missed.lock().get(&node).copied().unwrap_or_default()
+    fn missed(&self, node: u64) -> u32 {
+        self.missed.lock().get(&node).map_or(0, |calls| calls.count)
+    }
+
+    /// For how many seconds a member has not responded. Members are called once a second, but more often at startup and
+    /// during a membership change, so at most one call per second counts.
+    pub(crate) fn silent_seconds(&self, node: u64) -> u32 {
+        self.missed.lock().get(&node).map_or(0, |calls| {
+            let rounded = (calls.last.saturating_sub(calls.first) + Duration::from_millis(500)).as_secs();
+            calls.count.min(u32::try_from(rounded + 1).unwrap_or(u32::MAX))
+        })
     }
 
     /// Whether a member does not answer calls.
@@ -123,13 +145,26 @@ mod tests {
     }
 
     #[test]
+    fn frequent_calls_do_not_lengthen_the_reported_silence() {
+        for (interval_ms, calls) in [(1000, 5), (999, 5), (1001, 5), (100, 41)] {
+            let reach = Reach::default();
+            for call in 0..calls {
+                reach.called(2, Duration::from_millis(60_000 + call * interval_ms), false);
+            }
+            assert_eq!(reach.silent_seconds(2), 5, "a call every {interval_ms} ms");
+            reach.called(2, Duration::from_secs(65), true);
+            assert_eq!(reach.silent_seconds(2), 0);
+        }
+    }
+
+    #[test]
     fn a_member_is_missed_after_some_calls_in_a_row() {
         let reach = Reach::default();
         for answered in [false, false, true, false, false] {
-            reach.called(2, answered);
+            reach.called(2, Duration::ZERO, answered);
             assert!(!reach.misses(2));
         }
-        reach.called(2, false);
+        reach.called(2, Duration::ZERO, false);
         assert!(reach.misses(2) && !reach.misses(3));
     }
 }

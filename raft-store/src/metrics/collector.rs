@@ -189,7 +189,7 @@ impl StoreCollector {
             let silent = match at {
                 Some(at) => at.elapsed().as_secs_f64(),
                 // It has not answered since this node leads. Each second one call to it goes unanswered.
-                None if *peer != cluster.node => cluster.reach.missed(*peer).into(),
+                None if *peer != cluster.node => cluster.reach.silent_seconds(*peer).into(),
                 None => continue,
             };
             self.acks.with_label_values(&[&peer.to_string()]).set(silent);
