@@ -1,4 +1,4 @@
-//! A server on loopback that webhooks are sent to.
+//! A server on loopback that receives webhooks, or stands in for a simple web service.
 
 use std::fs;
 use std::net::SocketAddr;
@@ -17,7 +17,12 @@ use tokio_rustls::TlsAcceptor;
 use crate::authority::Authority;
 
 /// Keeps each request as it came.
-pub struct Hook(Arc<Mutex<Vec<String>>>);
+#[derive(Clone, Default)]
+pub struct Hook {
+    requests: Arc<Mutex<Vec<String>>>,
+    /// `None`: 204.
+    response: Arc<Mutex<Option<String>>>,
+}
 
 impl Hook {
     /// Listens at this address with a certificate of this authority, and takes so long for an answer.
@@ -32,20 +37,27 @@ impl Hook {
         let tls = ServerConfig::builder_with_provider(provider).with_safe_default_protocol_versions()?;
         let tls = TlsAcceptor::from(Arc::new(tls.with_no_client_auth().with_single_cert(chain, key)?));
         let listener = TcpListener::bind(at).await?;
-        let requests = Arc::new(Mutex::default());
-        let kept = Arc::clone(&requests);
+        let hook = Self::default();
+        let shared = hook.clone();
         tokio::spawn(async move {
             while let Ok((stream, _)) = listener.accept().await {
-                tokio::spawn(serve(stream, tls.clone(), pause, Arc::clone(&kept)));
+                tokio::spawn(serve(stream, tls.clone(), pause, shared.clone()));
             }
         });
-        Ok(Self(requests))
+        Ok(hook)
+    }
+
+    /// Answers every later request with this status and body.
+    pub fn respond_with(&self, status: u16, body: &serde_json::Value) {
+        let body = body.to_string();
+        let head = format!("HTTP/1.1 {status} -\r\nconnection: close\r\ncontent-length: {}", body.len());
+        *self.response.lock().unwrap_or_else(PoisonError::into_inner) = Some(format!("{head}\r\n\r\n{body}"));
     }
 
     /// Each request that came, with its head.
     #[must_use]
     pub fn requests(&self) -> Vec<String> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).clone()
+        self.requests.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// A header's values, one for each request that came.
@@ -53,7 +65,7 @@ impl Hook {
     /// # Errors
     /// When a request lacks it.
     pub fn values(&self, header: &str) -> Result<Vec<String>> {
-        let requests = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let requests = self.requests.lock().unwrap_or_else(PoisonError::into_inner);
         let value = |request: &String| {
             let mut lines = request.lines().filter_map(|line| line.split_once(": "));
             let value = lines.find(|(name, _)| name.eq_ignore_ascii_case(header)).map(|(_, value)| value.to_owned());
@@ -63,7 +75,7 @@ impl Hook {
     }
 }
 
-async fn serve(stream: TcpStream, tls: TlsAcceptor, pause: Duration, kept: Arc<Mutex<Vec<String>>>) -> Result<()> {
+async fn serve(stream: TcpStream, tls: TlsAcceptor, pause: Duration, hook: Hook) -> Result<()> {
     let mut stream = tls.accept(stream).await?;
     let mut request = Vec::new();
     while !is_whole(&String::from_utf8_lossy(&request)) {
@@ -72,9 +84,12 @@ async fn serve(stream: TcpStream, tls: TlsAcceptor, pause: Duration, kept: Arc<M
         }
     }
     let request = String::from_utf8_lossy(&request).into_owned();
-    kept.lock().unwrap_or_else(PoisonError::into_inner).push(request);
+    hook.requests.lock().unwrap_or_else(PoisonError::into_inner).push(request);
     tokio::time::sleep(pause).await;
-    stream.write_all(b"HTTP/1.1 204 No Content\r\nconnection: close\r\n\r\n").await?;
+    let response = hook.response.lock().unwrap_or_else(PoisonError::into_inner).clone();
+    stream
+        .write_all(response.as_deref().unwrap_or("HTTP/1.1 204 No Content\r\nconnection: close\r\n\r\n").as_bytes())
+        .await?;
     Ok(stream.shutdown().await?)
 }
 

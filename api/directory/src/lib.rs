@@ -18,6 +18,7 @@ pub mod lint;
 mod mapping;
 mod moving;
 mod names;
+pub mod presence;
 mod preview;
 mod profile;
 pub mod provider;

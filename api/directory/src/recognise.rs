@@ -98,8 +98,8 @@ fn by_name(read: &impl Read, source: &Source, person: &Person) -> Result<Result<
         if *login != person.login {
             return Ok(Err(LeftOut::Ambiguous));
         }
-        let has_role = !domain::role::of_person(read, &source.realm, &found)?.is_empty();
-        return Ok(if has_role { Err(LeftOut::HasRole) } else { Ok(Known::Moving(found)) });
+        let is_privileged = woad_identity::access::is_privileged_user(read, &found)?;
+        return Ok(if is_privileged { Err(LeftOut::HasRole) } else { Ok(Known::Moving(found)) });
     }
     Ok(Ok(Known::New))
 }

@@ -14,6 +14,7 @@ use crate::groups::{self, Placed};
 use crate::mapping::Person;
 use crate::moving::hand_over;
 use crate::names;
+use crate::presence::set_missing;
 use crate::profile::Field;
 use crate::recognise::{Known, LeftOut, recognise};
 use crate::source::Source;
@@ -103,6 +104,13 @@ pub fn take(
             Ok(person) => (person, Outcome::Created),
             Err(why) => return left_out(why),
         },
+    };
+    // A synchronisation does not query the endpoint, and therefore brings no groups where there is one.
+    let is_found = !source.has_endpoint() || update.groups.is_some();
+    let person = if is_found && update.person.active {
+        set_missing(tx, source, person, false, update.read_ms, caller)?
+    } else {
+        person
     };
     let (id, managed) = (person.key.1, person.row.managed.as_deref().cloned().unwrap_or_default());
     if update.read_ms < managed.read_ms {

@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use raft_store_core::{Abort, Read as _, Revision, Stored, Tx, TxDecision, View};
 use serde_json::json;
+use woad_identity::access;
 use woad_identity::domain::user;
 use woad_identity::mail_mark::Mark;
 use woad_identity::outbox::OutboxError;
@@ -20,7 +21,6 @@ use crate::group_request::{called, deciders, in_charge};
 use crate::letter::{Letter, Mailing, To, address, send};
 use crate::offered_groups;
 use crate::receivers::receivers;
-use crate::registration::give_roles;
 
 /// Between two mails to one address.
 pub const PAUSE: Duration = Duration::from_secs(3600);
@@ -99,7 +99,7 @@ fn of_registration(
 ) -> Result<Vec<Stored<Users>>, Abort> {
     if let [group] = request.groups()?.as_slice()
         && offered_groups(view, realm)?.iter().any(|offered| offered.id == *group)
-        && !give_roles(view, &realm.key, &[*group])?
+        && !access::joining_grants_roles(view, &realm.key, &[*group])?
     {
         return in_charge(view, &realm.key, *group);
     }

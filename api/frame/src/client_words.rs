@@ -1,11 +1,13 @@
 //! What a page says of a client that asks for access: what it will be able to do, and who runs it.
 
 use askama::filters::Safe;
-use raft_store_core::{Abort, Stored};
+use raft_store_core::{Abort, Read, Stored};
 use url::Url;
-use woad_identity::client::{Client, Clients};
+use woad_identity::client::{self, Client, Clients};
 use woad_identity::realm::Realm;
 use woad_identity::scope::ScopeList;
+use woad_identity::token::WLCG_ANY_AUDIENCE;
+use woad_identity::{ClientId, RealmId};
 
 use crate::access_words::AccessWords;
 use crate::html::around;
@@ -65,6 +67,28 @@ pub fn name(client: &Stored<Clients>) -> &str {
 pub fn warning(lang: Lang, client: &Stored<Clients>, organisation: &str) -> Option<Safe<String>> {
     let registered = client.row.dynamically_registered;
     registered.then(|| around(lang, "consent-warn-registered", "organisation", organisation))
+}
+
+/// The sentence that lists the audiences of a request, if it has any. A client is shown with its name and id.
+///
+/// # Errors
+/// When storage fails.
+pub fn audiences(
+    read: &impl Read,
+    realm: &RealmId,
+    lang: Lang,
+    values: &[String],
+) -> Result<Option<Safe<String>>, Abort> {
+    let mut labels = Vec::new();
+    for value in values {
+        let name = ClientId::parse(value).map_or(Ok(None), |id| client::name(read, realm, &id))?;
+        labels.push(match name {
+            _ if value == WLCG_ANY_AUDIENCE => lang.text("consent-any-audience"),
+            Some(name) if name != *value => format!("{name} ({value})"),
+            _ => value.clone(),
+        });
+    }
+    Ok((!labels.is_empty()).then(|| around(lang, "consent-audiences", "services", &labels.join(", "))))
 }
 
 /// The client's links to its home page, policy and terms, if they are web addresses.

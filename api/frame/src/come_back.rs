@@ -2,6 +2,7 @@
 
 use axum::response::Response;
 use raft_store_core::Freshness;
+use woad_identity::access;
 use woad_identity::continuation::{self, Kind};
 use woad_identity::session::LiveSession;
 
@@ -18,15 +19,32 @@ pub async fn continuation(visit: &Visit, address: &str) -> Result<String, PageEr
     visit.view(Freshness::Local, |view| continuation::write(view, realm, Kind::Page, address.as_bytes())).await
 }
 
-/// The session of whoever is signed in. Others sign in, and come back to this page.
+/// The browser's session. A user who has none, or whose privileges need a second factor, is redirected and returns here.
 ///
 /// # Errors
 /// When the store gives no answer.
 pub async fn signed_in(visit: &Visit) -> Result<Result<LiveSession, Response>, PageError> {
-    let session = visit.view(Freshness::Linearizable, |view| visit.session(view)).await?;
-    if let Some(session) = session {
-        return Ok(Ok(session));
-    }
+    let (session, needs_step_up) = visit
+        .view(Freshness::Linearizable, |view| {
+            let session = visit.session(view)?;
+            let needs_step_up = session.as_ref().map_or(Ok(false), |session| access::needs_step_up(view, session))?;
+            Ok((session, needs_step_up))
+        })
+        .await?;
+    let path = match session {
+        Some(_) if needs_step_up => "/login/step-up",
+        Some(session) => return Ok(Ok(session)),
+        None => "/login",
+    };
     let text = continuation(visit, &language::address(&visit.call)).await?;
-    Ok(Err(page::see_other(&format!("/login?continue={text}"))))
+    Ok(Err(page::see_other(&format!("{path}?continue={text}"))))
+}
+
+/// Sends the user to sign in again, and then back to this page.
+///
+/// # Errors
+/// When the store gives no answer.
+pub async fn reauthenticate(visit: &Visit) -> Result<Response, PageError> {
+    let text = continuation(visit, &language::address(&visit.call)).await?;
+    Ok(page::see_other(&format!("/login?done=again&continue={text}")))
 }

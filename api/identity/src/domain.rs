@@ -60,6 +60,7 @@ pub mod user {
 
 /// Finding groups, and who is in them.
 pub mod group {
+    pub use crate::group::member::memberships_within;
     pub use crate::people::group::lookup::{
         by_full_name, chain, full_name, get, groups_of, list, managed_by, managers, members, memberships_of, subgroups,
     };

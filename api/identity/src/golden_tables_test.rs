@@ -51,6 +51,7 @@ fn tables_of_sign_in_and_joining() {
         sp_name_qualifier: text("s"),
     };
     let participant = backchannel::Participant {
+        pairwise_sid: String::new(),
         sid: text("s"),
         client: text("c"),
         until_ms: 3,

@@ -249,6 +249,7 @@ pub(crate) const MESSAGES_BY_TURN: IndexId = IndexId(135);
 pub(crate) const UNSETTLED_BY_STATE: IndexId = IndexId(136);
 pub(crate) const MESSAGE_BY_TOPIC: IndexId = IndexId(137);
 pub(crate) const MESSAGES_BY_QUEUE: IndexId = IndexId(180);
+pub(crate) const CLIENTS_BY_ROLE_AUDIENCE: IndexId = IndexId(181);
 pub(crate) const REQUEST_BY_LINK: IndexId = IndexId(144);
 pub(crate) const REQUESTS_BY_STATUS: IndexId = IndexId(145);
 pub(crate) const REQUESTS_BY_ADDRESS: IndexId = IndexId(146);
@@ -304,6 +305,7 @@ pub(crate) const ASSIGNMENTS_OF_HOLDER: SetId = SetId(165);
 pub(crate) const ASSIGNMENTS_OF_GROUPS: SetId = SetId(166);
 pub(crate) const RECEIVERS_OF_REALM: SetId = SetId(167);
 pub(crate) const ORGANISATIONS_OF_REALM: SetId = SetId(168);
+pub(crate) const CLIENTS_WITH_ROLE_AUDIENCE: SetId = SetId(181);
 
 pub(crate) const REALM_NOT_BEFORE: MarkerId = MarkerId(100);
 pub(crate) const CLIENT_NOT_BEFORE: MarkerId = MarkerId(101);

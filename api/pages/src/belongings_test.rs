@@ -3,6 +3,8 @@
 use std::time::Duration;
 
 use woad_identity::group::{self, NewGroup, Span};
+use woad_identity::policy::{self, Matching, PolicyFields, Rule, Selector};
+use woad_identity::realm::{self, RealmPatch, SettingsPatch};
 use woad_identity::user::{
     self, Authority, CertificateIdentity, LinkedIdentity, NewCertificate, NewSshKey, Provenance, PublicKey,
 };
@@ -140,4 +142,59 @@ async fn a_session_is_told_by_its_browser_its_place_and_its_age() {
         "{}",
         page.text
     );
+}
+
+#[tokio::test]
+async fn only_a_manager_leaves_a_group_that_a_policy_restricts() {
+    let world = World::new();
+    let top = join(&world, 1, "atlas", None, 0);
+    let pilots = join(&world, 2, "pilots", Some(top), 0);
+    let browser = world.signed_in("alice").await;
+    let asked_before = browser.fill("/account/groups", &[("leave", &pilots.to_string())]).await;
+    let ban = PolicyFields {
+        description: String::new(),
+        rule: Rule::Deny,
+        matching: Matching::Path,
+        selector: Selector::Group(pilots),
+        attribute: None,
+        scopes: None,
+        block_parents: false,
+    };
+    world.decided(|tx| policy::create(tx, &vo(), &ban, &Caller::system()));
+    let by_parent = browser.fill("/account/groups", &[("leave", &top.to_string())]).await;
+    for response in [by_parent, browser.answer("/account/groups", &asked_before, &[]).await] {
+        assert!(browser.get(response.location()).await.says("You cannot leave atlas/pilots yourself"));
+    }
+    assert_eq!(world.seen(|seen| seen.groups_of(ALICE)).len(), 2);
+    world.decided(|tx| group::add_manager(tx, &vo(), pilots, ALICE, &Caller::system()));
+    browser.answer("/account/groups", &asked_before, &[]).await;
+    assert_eq!(world.seen(|seen| seen.groups_of(ALICE)).len(), 1);
+}
+
+#[tokio::test]
+async fn a_group_with_an_mfa_rule_cannot_be_left_and_a_new_role_leads_to_step_up() {
+    let world = World::new();
+    let shifters = join(&world, 1, "shifters", None, 0);
+    let browser = world.signed_in("alice").await;
+    let settings = SettingsPatch { second_factor_groups: Some("shifters".into()), ..SettingsPatch::default() };
+    let patch = RealmPatch { settings, ..RealmPatch::default() };
+    world.decided(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
+    let response = browser.fill("/account/groups", &[("leave", &shifters.to_string())]).await;
+    assert!(browser.get(response.location()).await.says("You cannot leave shifters yourself"));
+    world.decided(|tx| group::add_manager(tx, &vo(), shifters, ALICE, &Caller::system()));
+    let step_up = browser.get("/requests/groups").await;
+    assert_eq!(browser.get(step_up.location()).await.location(), "/login/factor/new");
+}
+
+#[tokio::test]
+async fn adding_an_ssh_key_needs_a_recent_sign_in() {
+    let world = World::new();
+    let browser = world.signed_in("alice").await;
+    for _ in 0..2 {
+        world.pass(Duration::from_secs(16 * 60));
+        assert!(browser.get("/account/ssh-keys").await.location().starts_with("/login?done=again"));
+    }
+    let csrf = browser.get("/account").await.field("csrf");
+    let response = browser.post("/account/ssh-keys", &[("csrf", &csrf), ("lines-key", KEY)]).await;
+    assert!(response.location().starts_with("/login?done=again"));
 }

@@ -217,3 +217,11 @@ async fn a_claim_that_is_asked_for_alone_is_named_alone() {
     assert!(page.says("It learns your picture and date of birth."), "{}", page.text);
     assert!(page.says("see your picture") && !page.says("your name"));
 }
+
+#[tokio::test]
+async fn the_page_lists_the_audiences() {
+    let world = World::new();
+    let text = world.continuation("rp", &[("audience", "rp <b>storage https://wlcg.cern.ch/jwt/v1/any")]);
+    let (_, page) = open(&world.signed_in("alice").await, &text).await;
+    assert!(page.says("The <rp> (rp), <b>storage, any grid service") && !page.text.contains("<b>"), "{}", page.text);
+}

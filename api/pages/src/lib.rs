@@ -11,6 +11,7 @@ mod factor;
 mod forgotten;
 mod group_requests;
 mod home;
+mod identity_source;
 mod invitation;
 mod link;
 mod login;

@@ -208,6 +208,10 @@ async fn a_member_who_applies_again_keeps_one_account() {
     assert_eq!(browser.sign_in(&login.unwrap(), "bob", PASSWORD).await.location(), path);
     let page = browser.get(&path).await;
     assert!(page.says("bl@lab.example"), "{}", page.text);
+    world.pass(std::time::Duration::from_secs(16 * 60));
+    let too_late = browser.post(&path, &[("csrf", &page.field("csrf")), ("mine", "true")]).await;
+    assert_eq!(browser.sign_in(too_late.location(), "bob", PASSWORD).await.location(), path);
+    let page = browser.get(&path).await;
     let merged = browser.post(&path, &[("csrf", &page.field("csrf")), ("mine", "true")]).await;
     assert_eq!(merged.location(), "/account?done=merged", "{}", merged.text);
     let bob = world.seen(|seen| seen.user(UserId([2; 16]))).unwrap().row;

@@ -57,19 +57,21 @@ impl Remote {
         }
     }
 
-    /// Gives somebody the groups and attributes that the manager's endpoint tells, if it has one.
-    pub(crate) async fn complete(&self, person: &mut Person) -> Result<(), Fault> {
+    /// Gives somebody the groups and attributes that the manager's endpoint tells, if it has one. Returns false if the endpoint
+    /// does not know the user.
+    pub(crate) async fn complete(&self, person: &mut Person) -> Result<bool, Fault> {
         if !self.source().has_endpoint() || !person.active {
-            return Ok(());
+            return Ok(true);
         }
         // At many providers people choose their user name, and could choose somebody else's.
         let userid = if self.source().kind.is_provider() { &person.external_id } else { &person.login };
         let answer = self.endpoint_about(userid).await?;
-        if answer.status != StatusCode::OK {
-            return Err(refused(&answer));
+        match answer.status {
+            StatusCode::OK => self.mapping.add(person, &read(&answer)?),
+            StatusCode::NOT_FOUND => return Ok(false),
+            _ => return Err(refused(&answer)),
         }
-        self.mapping.add(person, &read(&answer)?);
-        Ok(())
+        Ok(true)
     }
 
     /// Whom the endpoint knows by this name and password; `None`: nobody.

@@ -1,4 +1,4 @@
-//! Asking a directory or an endpoint again before somebody gets new tokens.
+//! Queries a user's directory or endpoint before they get a session, a token, an assertion or an attribute certificate.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -6,17 +6,18 @@ use std::time::{Duration, Instant};
 
 use parking_lot::Mutex;
 use raft_store_core::{Abort, Freshness, Read as _, Stored, View};
+use woad_directory::presence::set_missing;
 use woad_directory::{Kind, Person, Source, runs, setting};
 use woad_http::{RequestContext, Services};
-use woad_identity::UserId;
 use woad_identity::presented::Presented;
-use woad_identity::realm::Realms;
+use woad_identity::realm::{self, Realms};
 use woad_identity::user::Managed;
+use woad_identity::{RealmId, UserId};
 
 use crate::fault::Fault;
 use crate::ldap::{self, Looked, Wanted};
 use crate::remote::Remote;
-use crate::write::Asker;
+use crate::write::{Asker, Mode};
 
 /// How long a manager that was not reached is left alone, so that no token waits for it.
 const REST: Duration = Duration::from_secs(10);
@@ -86,12 +87,8 @@ struct Due {
     now_ms: u64,
 }
 
-fn due(
-    services: &Services,
-    view: &View<'_>,
-    realm: &Stored<Realms>,
-    presented: Presented<'_>,
-) -> Result<Option<Due>, Abort> {
+fn due(services: &Services, view: &View<'_>, realm: &RealmId, presented: Presented<'_>) -> Result<Option<Due>, Abort> {
+    let Some(realm) = &realm::get(view, realm)? else { return Ok(None) };
     let Some(person) = presented.person(view, realm, &services.keys)? else { return Ok(None) };
     let remote = person.row.manager()?.map(|id| Remote::get(services, view, &realm.key, &id)).transpose()?.flatten();
     let (Some(remote), Some(managed)) = (remote.filter(|remote| remote.source().can_be_asked()), person.row.managed)
@@ -119,21 +116,38 @@ async fn ask(asker: &Asker<'_>, due: &Due) -> Result<bool, Fault> {
     } else {
         Person::known(&due.managed)
     };
-    remote.complete(&mut person).await?;
+    if !remote.complete(&mut person).await? {
+        return Ok(false);
+    }
     // Somebody who was moved here by name may be found to be another.
     Ok(asker.write(source, (&person, None), false, due.now_ms).await?.user == Some(due.user))
 }
 
-async fn renew(asker: &Asker<'_>, due: &Due, arrived: Instant) -> Result<(), NotFresh> {
+async fn mark_missing(asker: &Asker<'_>, due: &Due) -> Result<(), Fault> {
+    let source = due.remote.source();
+    let marked = asker.transact(source, Mode::Write, |tx, _| {
+        let Some(user) = source.person(tx, due.user)? else { return Ok(()) };
+        set_missing(tx, source, user, true, due.now_ms, &asker.caller).map(drop)
+    });
+    marked.await
+}
+
+/// Whether the source lists the user, by a response that is recent enough.
+async fn renew(asker: &Asker<'_>, due: &Due, arrived: Instant) -> Result<bool, Fault> {
     let (remote, source) = (&due.remote, due.remote.source());
     let slot = remote.answers.slot(due.user);
     let mut last = slot.lock().await;
+    // Another node, or a synchronisation, has since learnt the opposite.
+    last.take_if(|last| last.is_known == due.managed.missing && last.asked_ms < due.managed.read_ms);
     let is_fresh = |last: &Last| arrived.saturating_duration_since(last.asked) <= source.span(setting::MAX_AGE);
     if !last.as_ref().is_some_and(is_fresh) {
         let asked = Instant::now();
         match ask(asker, due).await {
             Ok(is_known) => {
                 remote.count("token", if is_known { "done" } else { "refused" });
+                if !is_known {
+                    mark_missing(asker, due).await?;
+                }
                 *last = Some(Last { asked, asked_ms: due.now_ms, is_known });
             }
             Err(fault) => {
@@ -144,16 +158,46 @@ async fn renew(asker: &Asker<'_>, due: &Due, arrived: Instant) -> Result<(), Not
                 let (answered_ms, keep_for) =
                     (due.stored_ms.max(last.map_or(0, |it| it.asked_ms)), source.millis(setting::KEEP_FOR));
                 if fault.is_ours() || keep_for == 0 || answered_ms.saturating_add(keep_for) <= due.now_ms {
-                    return Err(fault.into());
+                    return Err(fault);
                 }
             }
         }
     }
-    if last.is_none_or(|last| last.is_known) { Ok(()) } else { Err(NotFresh::Gone) }
+    Ok(last.map_or(!due.managed.missing, |last| last.is_known))
 }
 
-/// Brings the account up to date that a code or token is about, if its manager can be asked and its last answer is too old. What
-/// is presented is checked afterwards, by the transaction that redeems it.
+/// Whether the realm has a directory or an endpoint.
+///
+/// # Errors
+/// When storage fails.
+pub fn has_queryable_source(view: &View<'_>, realm: &RealmId) -> Result<bool, Abort> {
+    Ok(Source::all(view, realm)?.iter().any(Source::can_be_asked))
+}
+
+impl Asker<'_> {
+    /// Updates the account behind a credential from its directory or endpoint, if the last response is older than `max_age`.
+    /// Returns false only if that source no longer lists the user. The credential itself is validated afterwards, by the
+    /// transaction that redeems it.
+    ///
+    /// # Errors
+    /// When the source is unavailable and its last response is older than `keep_for`, or the store fails.
+    pub async fn confirm_user(&self, realm: &RealmId, presented: Presented<'_>) -> Result<bool, Fault> {
+        let arrived = Instant::now();
+        if !self.view(Freshness::Local, |view| has_queryable_source(view, realm)).await? {
+            return Ok(true);
+        }
+        // On the heap, so that other realms' requests need no room for it.
+        Box::pin(async {
+            match self.view(Freshness::Linearizable, |view| due(self.services, view, realm, presented)).await? {
+                Some(due) => renew(self, &due, arrived).await,
+                None => Ok(true),
+            }
+        })
+        .await
+    }
+}
+
+/// [`Asker::confirm_user`] for the token endpoint.
 ///
 /// # Errors
 /// See [`NotFresh`].
@@ -162,18 +206,5 @@ pub async fn freshen(
     (context, realm): (&RequestContext, &Stored<Realms>),
     presented: Presented<'_>,
 ) -> Result<(), NotFresh> {
-    let (arrived, request) = (Instant::now(), context.request());
-    let any = |view: &View<'_>| Ok(Source::all(view, &realm.key)?.iter().any(Source::can_be_asked));
-    if !services.store.view(&request, Freshness::Local, any).await.map_err(Fault::from)?.answer {
-        return Ok(());
-    }
-    // On the heap, so that other realms' requests need no room for it.
-    Box::pin(async {
-        let asker = Asker::of(services, context);
-        match asker.view(Freshness::Linearizable, |view| due(services, view, realm, presented)).await? {
-            Some(due) => renew(&asker, &due, arrived).await,
-            None => Ok(()),
-        }
-    })
-    .await
+    if Asker::of(services, context).confirm_user(&realm.key, presented).await? { Ok(()) } else { Err(NotFresh::Gone) }
 }

@@ -6,6 +6,7 @@ use raft_store_core::{Abort, Freshness, Read as _, TxDecision, View};
 use woad_directory::{Kind, Person, Source, setting, vouch};
 use woad_http::Turn;
 use woad_identity::RealmId;
+use woad_identity::presented::Presented;
 use woad_identity::signin::{self, Attempt, Checker, Proof};
 use zeroize::Zeroizing;
 
@@ -63,8 +64,7 @@ async fn ask(
         Looked::WrongPassword => Verdict::Wrong,
         Looked::Found(said) => {
             let mut person = remote.mapping.person(&said).map_err(|why| Fault::Answer(why.to_string()))?;
-            remote.complete(&mut person).await?;
-            Verdict::Right(Box::new(person))
+            if remote.complete(&mut person).await? { Verdict::Right(Box::new(person)) } else { Verdict::Wrong }
         }
     })
 }
@@ -148,22 +148,24 @@ pub async fn prove(
     // A hash is computed for everybody, so that directories are asked no faster than passwords are checked here.
     let proof = asker.services.prove::<Fault>(&asker.request, attempt, password.clone()).await?;
     drop(turn);
-    if attempt.checker() == Checker::Hash {
-        return Ok(proof);
+    let checked = if attempt.checker() == Checker::Hash {
+        // Users of a provider with an endpoint may have a local password.
+        let Some(user) = attempt.user().filter(|_| proof.verified) else { return Ok(proof) };
+        let is_listed = asker.confirm_user(realm, Presented::Password(user)).await;
+        is_listed.map(|verified| if verified { proof } else { Proof { verified, rehash: None } })
+    } else if password.is_empty() || password.contains('\0') {
+        // A directory treats an empty password as an anonymous bind (RFC 4513 §5.1.2). Some read one only up to a zero byte.
+        Ok(Proof { verified: false, rehash: None })
+    } else {
+        let verified = Box::pin(elsewhere(asker, (realm, login), attempt, &password)).await;
+        verified.map(|verified| Proof { verified, rehash: None })
+    };
+    if checked.is_err() {
+        asker
+            .services
+            .store
+            .transact(&asker.request, |tx| signin::withdraw(tx, attempt).map(TxDecision::Commit))
+            .await?;
     }
-    // A directory lets anybody in as nobody who has no password (RFC 4513 §5.1.2). Some read one only up to a zero byte.
-    if password.is_empty() || password.contains('\0') {
-        return Ok(Proof { verified: false, rehash: None });
-    }
-    match Box::pin(elsewhere(asker, (realm, login), attempt, &password)).await {
-        Ok(verified) => Ok(Proof { verified, rehash: None }),
-        Err(fault) => {
-            asker
-                .services
-                .store
-                .transact(&asker.request, |tx| signin::withdraw(tx, attempt).map(TxDecision::Commit))
-                .await?;
-            Err(fault)
-        }
-    }
+    checked
 }

@@ -180,7 +180,9 @@ async fn previewed(
         Ok(person) => person,
         Err(why) => return nobody(&why.to_string()),
     };
-    remote.complete(&mut person).await?;
+    if !remote.complete(&mut person).await? {
+        return Err(Fault::Answer("the endpoint does not know this user (404)".to_owned()));
+    }
     let shown = asker.services.store.transact(&asker.request, |tx| {
         let Some(realm) = realm::get(tx, &source.realm)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(woad_directory::preview(tx, &realm, source, (&said, &person, account.as_ref()), &asker.caller)?.map(Some))

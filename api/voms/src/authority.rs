@@ -9,9 +9,11 @@ use woad_attribute_certificates::{Content, GenericAttribute, IssueFault, SerialN
 use woad_grid_certificates::{Presented, Trust};
 use woad_http::{CertificateFault, Judge, RequestContext, Services};
 use woad_identity::ending::Whose;
+use woad_identity::presented::Presented as Credential;
 use woad_identity::user::CertificateIdentity;
 use woad_identity::voms::{self, Asked, Attributes, Fqan, NoMembers, Refused, SignerCache, Vo};
-use woad_identity::{VoName, realm};
+use woad_identity::{RealmId, VoName, realm};
+use woad_sources::{Asker, has_queryable_source};
 
 use crate::reply::{self, Warning};
 use crate::{Ask, Dialect, Fault, MembersAsk, Metrics, Reason, Refusal, Request, members};
@@ -122,17 +124,42 @@ impl Authority {
         asked: &Asked,
     ) -> Result<Result<Issue, Fault>, Fault> {
         let (store, request) = (&self.services.store, client.context.request());
-        let grace = |view: &View<'_>| {
-            let Some(vo) = voms::by_name(view, vo)? else { return Ok(Duration::ZERO) };
-            Ok(realm::get(view, &vo.key.0)?.map(|realm| realm.row.grace()).unwrap_or_default())
+        let settings = |view: &View<'_>| {
+            let realm = voms::by_name(view, vo)?.map_or(Ok(None), |vo| realm::get(view, &vo.key.0))?;
+            let Some(realm) = realm else { return Ok((Duration::ZERO, None)) };
+            Ok((realm.row.grace(), has_queryable_source(view, &realm.key)?.then_some(realm.key)))
         };
-        let grace = store.view(&request, Freshness::Local, grace).await.map_err(unavailable)?.answer;
+        let (grace, realm_with_source) =
+            store.view(&request, Freshness::Local, settings).await.map_err(unavailable)?.answer;
         let evaluate = |view: &View<'_>| self.evaluate(view, vo, identity, asked);
         let decided = store.view(&request, Freshness::Issuing { grace }, evaluate).await.map_err(unavailable)?;
-        if decided.answer.is_ok() || decided.age.is_zero() {
-            return Ok(decided.answer);
+        // Without a quorum a source's response could not be stored, so the realm's grace covers the source too.
+        let is_within_grace = decided.answer.is_ok() && !decided.age.is_zero();
+        match realm_with_source {
+            _ if is_within_grace => return Ok(decided.answer),
+            Some(realm) => self.confirm_holder(&realm, client, identity).await?,
+            None if decided.age.is_zero() => return Ok(decided.answer),
+            None => {}
         }
         Ok(store.view(&request, Freshness::Linearizable, evaluate).await.map_err(unavailable)?.answer)
+    }
+
+    /// Updates the holder's account from their directory or endpoint.
+    async fn confirm_holder(
+        &self,
+        realm: &RealmId,
+        client: &Client<'_>,
+        identity: &CertificateIdentity,
+    ) -> Result<(), Fault> {
+        match Asker::of(&self.services, &client.context).confirm_user(realm, Credential::Certificate(identity)).await {
+            Ok(true) => Ok(()),
+            Ok(false) => {
+                let (subject, issuer) = (identity.subject.as_str().to_owned(), identity.issuer.as_str().to_owned());
+                Err(Refused::Suspended { subject, issuer }.into())
+            }
+            Err(woad_sources::Fault::Store(error)) => Err(unavailable(error)),
+            Err(_) => Err(Fault::new(Reason::Unavailable, "your identity source is unavailable, try again")),
+        }
     }
 
     fn evaluate(

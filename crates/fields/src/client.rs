@@ -149,6 +149,12 @@ macro_rules! client_fields {
             #[stored(string repeated, tag = "87", since = 4, limits = lockable)]
             locked_fields: Vec<String>,
 
+            /// Another client whose roles its tokens carry when that client is their audience; may repeat. `*` allows all clients,
+            /// and an empty text none.
+            #[shown(label = "gets the roles of", option = "role-audience", value = Texts("CLIENT"))]
+            #[stored(string repeated, tag = "88", since = 4, limits = client_ids)]
+            role_audiences: Vec<String>,
+
             /// Whether it may introspect tokens.
             #[shown(label = "may introspect", option = "allow-introspection", value = Switch)]
             #[stored(bool, tag = "20", since = 1, limits = any)]

@@ -24,6 +24,9 @@ pub enum Denied {
     /// It is about somebody or something with more rights than the caller has.
     #[error("needs at least the rights of whom or what it is about")]
     Outranked,
+    /// The caller has the permission, but may use it only after a stronger authentication.
+    #[error("needs a sign-in with a second factor")]
+    StepUpRequired,
 }
 
 /// The cause of an [`Abort`].

@@ -1,13 +1,15 @@
 //! The web service that tells groups and attributes: asked by us, and offered by us.
 
 use anyhow::{Result, ensure};
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
 use http::Method;
 use serde_json::{Value, json};
 use woad_tests::{PASSWORD, Person};
 
 use crate::mock_provider::MockProvider;
 use crate::provider::{mira, world};
-use crate::world::{World, groups, with};
+use crate::world::{World, groups, says, with};
 
 fn told(group: &str) -> Value {
     json!({ "groups": [{ "name": group }], "authorizations": { "site": ["cern", "desy"] } })
@@ -70,5 +72,44 @@ async fn other_systems_read_groups_and_attributes_in_the_same_form() -> Result<(
     ask(&world.storage.id, &world.storage.secret, "alice").await?.expect(403)?;
     world.woadctl("user suspend alice")?;
     ask(&reader.id, &reader.secret, "alice").await?.expect(404)?;
+    world.cluster.finish().await
+}
+
+const SAML_METADATA: &str = r#"<EntityDescriptor xmlns="urn:oasis:names:tc:SAML:2.0:metadata" entityID="urn:wiki">
+    <SPSSODescriptor protocolSupportEnumeration="urn:oasis:names:tc:SAML:2.0:protocol">
+    <AssertionConsumerService index="1" Binding="urn:oasis:names:tc:SAML:2.0:bindings:HTTP-POST" Location="https://wiki.example/in"/>
+    </SPSSODescriptor></EntityDescriptor>"#;
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn saml_linked_accounts_and_local_passwords_query_the_endpoint() -> Result<()> {
+    let (world, provider) = world(&json!({ "local_passwords": "true" })).await?;
+    let other = MockProvider::connected(&world, "other", "keycloak", &json!({})).await?;
+    world.change("op", &json!({ "endpoint": format!("{}/people", provider.origin), "max_age": "0" })).await?;
+    let client = json!({ "client_name": "wiki", "scope": "openid", "approved_for_everybody": true, "saml_metadata": SAML_METADATA });
+    world.call("POST", "/clients", &json!({ "client_id": "wiki", "client": client })).await?.expect(201)?;
+    let set_listed = |is_listed| provider.answer("/people?1001", if is_listed { 200 } else { 404 }, told("atlas"));
+    set_listed(true);
+    provider.sign_in(&world, "op", &mira()).await?;
+    world.call("PUT", "/users/name:mira/password", &json!({ "password": PASSWORD })).await?.expect(204)?;
+    world.woadctl(&format!("user link-identity add mira --kind oidc --issuer {} --subject 1001", other.origin))?;
+
+    world.sign_in("mira").await?;
+    set_listed(false);
+    ensure!(world.refusal("mira", PASSWORD).await? == 403);
+    for (source, id) in [(&other, "other"), (&provider, "op")] {
+        set_listed(true);
+        source.sign_in(&world, id, &mira()).await?;
+        set_listed(false);
+        let (_, page) = source.visit(&world, id, &mira()).await?;
+        ensure!(says(&page, "is not active"), "{id}: {page:?}");
+    }
+    set_listed(true);
+    let (mut browser, _) = provider.visit(&world, "op", &mira()).await?;
+    for (is_listed, status) in [(true, "status:Success"), (false, "status:RequestDenied")] {
+        set_listed(is_listed);
+        let form = browser.open("/saml/idp/start/wiki").await?.form("SAMLResponse")?;
+        let response = String::from_utf8(BASE64_STANDARD.decode(form.value("SAMLResponse"))?)?;
+        ensure!(response.contains(status), "{response}");
+    }
     world.cluster.finish().await
 }

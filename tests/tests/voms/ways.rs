@@ -1,4 +1,4 @@
-//! Each way in, and each use of what people have got, at node 3, for somebody whom node 1 has just suspended.
+//! Each way in, and each use of what people have got, at node 3, for a user who was just suspended or left their identity source.
 
 use std::fs;
 use std::net::{IpAddr, Ipv4Addr};
@@ -8,7 +8,7 @@ use bytes::Bytes;
 use serde_json::{Value, json};
 use woad_test_authenticator::{Algorithm, Passkey};
 use woad_tests::{Answer, Application, Browser, Client, DeviceCodes, Endpoint, Kind, PASSWORD, Page, Person, TestVo};
-use woad_tests::{Tokens, eventually};
+use woad_tests::{Authority, Hook, Tokens, eventually, free_address};
 
 use crate::world::World;
 
@@ -285,6 +285,53 @@ async fn whom_one_node_suspends_gets_nowhere_at_another() -> Result<()> {
         let open = ways.gets_through(way, &person, held).await.with_context(|| format!("{way}, suspended"))?;
         ensure!(!open, "somebody who is suspended gets through by {way}");
         ways.order(&person, "/restore").await?;
+    }
+    ways.world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_user_whom_the_identity_source_no_longer_lists_gets_nowhere() -> Result<()> {
+    let ways = Ways::new().await?;
+    let (alice, first_node) =
+        (Person { password: PASSWORD.to_owned(), ..ways.world.alice.clone() }, &ways.world.cluster.nodes[0]);
+    let reads = async || ways.gets_through("certificate", &alice, Held::Nothing).await.ok().filter(|in_| *in_);
+    eventually("the authorities are read", READS, reads).await?;
+    let (dir, ca, address) = (tempfile::tempdir()?, Authority::new()?, free_address()?);
+    let endpoint = Hook::start(address, &ca, dir.path(), std::time::Duration::ZERO).await?;
+    let record = json!({ "id": "17", "userid": alice.user_name, "groups": [], "authorizations": {} });
+    endpoint.respond_with(200, &record);
+    let settings = json!({ "endpoint": format!("https://{address}/users"), "certificate": ca.pem(), "max_age": "0" });
+    let source = json!({ "id": "hr", "preset": "endpoint", "settings": settings });
+    first_node
+        .admin
+        .post(&format!("/v1/realms/{}/identity-managers", ways.world.realm.id), &source)
+        .await?
+        .expect(201)?;
+    let target = json!({ "to": "hr", "external_id": "17" }).to_string();
+    first_node
+        .admin
+        .send("PUT", &ways.user(&alice, "/identity-manager"), "application/json", target.into())
+        .await?
+        .expect(204)?;
+    let job = ways.tokens(&alice).await?;
+
+    // These need a provider or a local password: see tests/tests/identity_managers.
+    let elsewhere = ["provider", "pending-sign-in", "one-time-link", "password-change"];
+    // The passkey comes last, because the other ways would then ask for it.
+    for way in WAYS.lines().filter(|way| !elsewhere.contains(way) && *way != "passkey").chain(["passkey"]) {
+        endpoint.respond_with(200, &record);
+        if way == "vo-members" {
+            ensure!(ways.proxy().await?, "a successful lookup does not lift the block");
+        }
+        let held = ways.prepare(way, &alice).await.with_context(|| format!("preparing {way}"))?;
+        ensure!(ways.gets_through(way, &alice, held).await.context(way)?, "nobody gets through by {way}");
+        let held = ways.prepare(way, &alice).await.with_context(|| format!("preparing {way} again"))?;
+        endpoint.respond_with(404, &json!({}));
+        // These issue nothing and query no source. They stop after a lookup at any node.
+        if ["session", "access-token", "vo-members"].contains(&way) {
+            ways.portal.refresh(&first_node.https, &job.refresh).await?.expect(400)?;
+        }
+        ensure!(!ways.gets_through(way, &alice, held).await.context(way)?, "a user who left gets through by {way}");
     }
     ways.world.cluster.finish().await
 }

@@ -31,7 +31,7 @@ impl World {
         let ports: Vec<u16> = (0..3).map(|_| Ok(free_address()?.port())).collect::<Result<_>>()?;
         let certificates: Vec<SocketAddr> = (0..3).map(|_| free_address()).collect::<Result<_, _>>()?;
         let site = |(port, listen): (&u16, &SocketAddr)| {
-            let listens = format!("[certificates]\nlisten = ['{listen}']\n");
+            let listens = format!("[outgoing]\nallow = ['127.0.0.1']\n[certificates]\nlisten = ['{listen}']\n");
             let sections = vo.sections(*port).replacen("[certificates]\n", &listens, 1);
             Ok(Site { sections, ..Site::loopback()? })
         };

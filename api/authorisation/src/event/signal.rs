@@ -3,7 +3,7 @@
 use raft_store_core::{Abort, Read};
 use serde_json::{Value, json};
 use woad_identity::keys::KeyCache;
-use woad_identity::{ClientId, UserId, domain, receiver};
+use woad_identity::{ClientId, UserId, backchannel, domain, receiver};
 
 use super::progress::Target;
 use super::told::{Message, Told};
@@ -58,6 +58,7 @@ pub(super) fn message(
     let user = json!({ "format": "iss_sub", "iss": realm.row.issuer, "sub": domain::client::subject(read, &client, person)?.to_string() });
     let subject = match event.detail(if event.details.contains_key("sid") { "sid" } else { "session" }) {
         session if kind == SESSION_REVOKED && !session.is_empty() => {
+            let session = backchannel::client_sid(read, &client, person, session)?;
             json!({ "format": "complex", "user": user, "session": { "format": "opaque", "id": session } })
         }
         _ => user,

@@ -8,7 +8,7 @@ use woad_identity::client::Clients;
 use woad_identity::policy_set::PolicySets;
 use woad_identity::token::VerifiedToken;
 use woad_identity::user::Users;
-use woad_identity::{UserId, domain};
+use woad_identity::{UserId, access, domain};
 
 use super::engine::Engine;
 use super::files::Files;
@@ -69,10 +69,10 @@ impl From<Reason> for Denial {
 pub struct Asker(Stored<Clients>);
 
 impl Asker {
-    /// The client of a live token; `None`: the token is about somebody else. Whoever has a person's token must not ask about others.
+    /// The client of a live token; `None` if the token may not request decisions.
     #[must_use]
     pub fn new(token: &VerifiedToken, client: Stored<Clients>) -> Option<Self> {
-        (token.user.is_none() && token.service.is_none() && token.client == client.key.1).then_some(Self(client))
+        access::can_request_decisions(token, &client.key.1).then_some(Self(client))
     }
 
     /// The same for tests, which have no token.

@@ -21,7 +21,7 @@ pub(super) const POLICIES: &str = ".cedar";
 /// The ending of the schema's file.
 pub(super) const SCHEMA: &str = ".cedarschema";
 /// How deep an expression may be; each `&&` of a chain counts. Cedar recurses.
-const MAX_DEPTH: usize = 100;
+pub(super) const MAX_DEPTH: usize = 100;
 /// The property of a resource that lists what it lies in.
 const PARENTS: &str = "parents";
 const MAX_PARENTS: usize = 100;

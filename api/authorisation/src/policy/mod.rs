@@ -5,6 +5,7 @@
 
 mod cases;
 mod decide;
+mod denials;
 mod engine;
 mod files;
 mod index;
@@ -18,6 +19,7 @@ mod value;
 mod tests;
 
 pub use decide::{Asker, Denial, Grant};
+pub use denials::MembershipPolicies;
 pub use engine::Engine;
 pub use files::{Change, Checked, Files, VersionView, applications, save, versions};
 pub use question::{Question, Reason, Resource};

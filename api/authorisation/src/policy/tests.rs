@@ -200,3 +200,35 @@ proptest! {
         }
     }
 }
+
+#[test]
+fn a_group_restricts_its_members_if_leaving_it_could_turn_a_denial_into_a_permit() {
+    let world = World::new();
+    let guests = world.group(1, "guests", None);
+    world.group(2, "staff", None);
+    world.join(MIRA, guests);
+    world.define("wiki/muted", &[]);
+    world.define("visitor", &["wiki/muted"]);
+    world.give("visitor", woad_identity::role::Holder::Group(guests));
+    for (effect, scope, condition, is_free) in [
+        ("permit", "in GUESTS", "", true),
+        ("forbid", "in GUESTS", "", false),
+        ("forbid", "is User in GUESTS", "", false),
+        ("forbid", r#"in Group::"gu\u{65}sts""#, "", false),
+        ("forbid", r#"in Role::"muted""#, "", false),
+        ("forbid", r#"in Group::"staff""#, "", true),
+        ("forbid", "", "when { principal in [GUESTS] }", false),
+        ("forbid", "", "unless { principal in GUESTS }", true),
+        ("permit", "", "unless { principal in GUESTS }", false),
+        ("permit", "", "when { resource has locked || principal in GUESTS }", true),
+        ("permit", "", "when { !(principal in GUESTS) }", false),
+        ("permit", "", "when { (principal in GUESTS) == false }", false),
+        ("permit", "", "when { if principal in GUESTS then false else true }", false),
+    ] {
+        let policy = format!("{effect} (principal {scope}, action, resource) {condition};")
+            .replace("GUESTS", r#"Group::"guests""#);
+        world.save(SCHEMA, &policy).unwrap();
+        let policies = world.memory.look(|view| MembershipPolicies::read(view, &vo(), MIRA)).unwrap();
+        assert_eq!(policies.groups_free_of_denials().contains(&guests), is_free, "{policy}");
+    }
+}

@@ -2,7 +2,7 @@
 
 use raft_store_core::{Abort, Read as _, Stored, Timestamp, View};
 use url::{Host, Url};
-use woad_identity::client::{Client, Clients, GrantType};
+use woad_identity::client::{Client, Clients, GrantType, has_unknown_role_audience};
 use woad_identity::policy::RealmPolicies;
 use woad_identity::realm::{Realm, Realms};
 use woad_identity::scope::system::Power;
@@ -19,7 +19,7 @@ const OLD_SECRET_MS: u64 = 730 * DAY_MS;
 const USERS_CURSOR: &str = "users.";
 
 /// Each finding's code, what it means, and its cure.
-pub const WEAKNESSES: [(&str, &str, &str); 11] = [
+pub const WEAKNESSES: [(&str, &str, &str); 13] = [
     (
         "no-second-factor",
         "Administrators need no second factor.",
@@ -52,6 +52,16 @@ pub const WEAKNESSES: [(&str, &str, &str); 11] = [
         "owner-exempt",
         "It gets scopes for itself regardless of its owners' policies and status.",
         "Unless it is a site's service, limit them: woadctl client update --owner-scope.",
+    ),
+    (
+        "all-roles",
+        "It can get its users' roles in every other client.",
+        "List the clients that it calls: woadctl client update --role-audience.",
+    ),
+    (
+        "unknown-role-audience",
+        "It is allowed the roles of a client that does not exist.",
+        "Correct the list: woadctl client update --role-audience.",
     ),
     (
         "parents-open",
@@ -123,6 +133,10 @@ fn client_rows(view: &View<'_>, realm: &Realm, client: &Stored<Clients>) -> Resu
     }
     let mut found = of_client(&client.row, realm, view.now())?.to_vec();
     found.push(("owner-exempt", is_exempt_from_owners(view, client)?));
+    let has_users = client.row.saml.is_none()
+        && client.row.grant_types.len() > usize::from(client.row.may_use(GrantType::ClientCredentials));
+    found.push(("all-roles", has_users && client.row.has_all_role_audiences()));
+    found.push(("unknown-role-audience", has_unknown_role_audience(view, &client.key.0, &client.row.role_audiences)?));
     Ok(rows(Some(client.key.1.as_str()), &client.row.client_name, &found))
 }
 

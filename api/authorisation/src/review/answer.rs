@@ -2,14 +2,14 @@
 
 use raft_store_core::{Read as _, Stored, Tx};
 use serde_json::json;
-use woad_identity::access;
+use woad_identity::access::{self, Right};
 use woad_identity::group::{self, MemberError};
 use woad_identity::review::{Review, ReviewItem, ReviewItems};
 use woad_identity::role::Holder;
 use woad_identity::step::NoStep;
 use woad_identity::{Caller, RealmId, domain};
 
-use super::campaign::{answering, group_of, readable};
+use super::campaign::{group_of, readable};
 use crate::refused::{Done, Refused};
 use crate::role;
 
@@ -55,7 +55,7 @@ pub fn answer(
     caller: &Caller,
 ) -> Done<()> {
     let review = readable(tx, realm, number, caller)?.row;
-    access::may(tx, realm, caller, answering(&review))?;
+    access::may(tx, realm, caller, Right::for_answering_review(group_of(&review)))?;
     if review.opened_ms == 0 || review.closed_ms != 0 || review.ends_ms <= tx.now().0 {
         return Refused::ReviewNotOpen.stop();
     }
@@ -63,7 +63,7 @@ pub fn answer(
     match (keep, item.row.answer.as_str()) {
         (true, KEPT) | (false, WITHDRAWN) => Ok(()),
         (true, WITHDRAWN) => Refused::field("keep", "this access was withdrawn: give it anew").stop(),
-        (true, _) if caller.person().map(Holder::Person) == Some(holder) => Refused::OwnAccess.stop(),
+        (true, _) if !access::can_confirm_access(caller, holder) => Refused::OwnAccess.stop(),
         (true, _) => note(tx, item, KEPT, caller),
         (false, _) => {
             withdraw(tx, &review, &item, caller)?;

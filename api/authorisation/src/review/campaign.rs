@@ -81,20 +81,11 @@ pub fn create(tx: &mut Tx<'_>, realm: &RealmId, new: &NewReview, caller: &Caller
     Ok(number)
 }
 
-fn reading(review: &Review) -> Right {
-    group_of(review).map_or(Right::ReadRealm, Right::ReadGroup)
-}
-
-/// The right that it takes to answer.
-pub(super) fn answering(review: &Review) -> Right {
-    group_of(review).map_or(Right::Administer, Right::ManageGroup)
-}
-
 /// A campaign, for whoever may see what it is about.
 pub(crate) fn readable(read: &impl Read, realm: &RealmId, number: u64, caller: &Caller) -> Done<Stored<Reviews>> {
     find::may(read, realm, caller, Right::ReadGroups)?;
     let review = read.get::<Reviews>(&(realm.clone(), number))?.ok_or(Refused::NoReview)?;
-    access::may(read, realm, caller, reading(&review.row))?;
+    access::may(read, realm, caller, Right::for_reading_review(group_of(&review.row)))?;
     Ok(review)
 }
 
@@ -139,7 +130,7 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Done<Vec<Revie
     let can_control = view.level() >= Level::RELEASE_0_4 && find::has(view, realm, caller, Right::Administer)?;
     let mut all = Vec::new();
     for Stored { key, row, .. } in stored.into_iter().rev() {
-        if !find::has(view, realm, caller, reading(&row))? {
+        if !find::has(view, realm, caller, Right::for_reading_review(group_of(&row)))? {
             continue;
         }
         let state = match row.opened_ms {
@@ -154,7 +145,7 @@ pub fn list(view: &View<'_>, realm: &RealmId, caller: &Caller) -> Done<Vec<Revie
             .map(|id| domain::group::full_name(view, realm, id).map(|name| name.unwrap_or_else(|| id.to_string())));
         all.push(ReviewView {
             id: key.1,
-            answers: state == "open" && find::has(view, realm, caller, answering(&row))?,
+            answers: state == "open" && find::has(view, realm, caller, Right::for_answering_review(group_of(&row)))?,
             can_control: can_control && state != "closed" && state != "cancelled",
             held: row.held,
             held_users: if row.held == 0 { 0 } else { row.held_users },

@@ -108,7 +108,7 @@ pub fn grant(
     if definition.needs_approval && matches!(holder, Holder::Group(_)) {
         return Refused::ApprovalByGroup.stop();
     }
-    if !definition.needs_approval || find::has(tx, realm, caller, Right::Operate)? {
+    if !definition.needs_approval || access::can_skip_approval(tx, realm, caller)? {
         if access::extends_own_role(tx, realm, caller, (&AnyRole::Application(role.clone()), holder), span.ends_ms)? {
             return Refused::OwnRole.stop();
         }
@@ -143,8 +143,7 @@ pub fn approve(
         return Refused::NoProposal.stop();
     }
     let proposer = find::id(&proposal.by).map(UserId);
-    let is_second = caller.person().is_some_and(|person| Some(person) != proposer && Holder::Person(person) != holder);
-    if !is_second && !find::has(tx, realm, caller, Right::Operate)? {
+    if !access::can_approve(tx, realm, caller, proposer, holder)? {
         return Refused::TwoPeople.stop();
     }
     let span = Span { starts_ms: proposal.starts_ms, ends_ms: proposal.ends_ms };

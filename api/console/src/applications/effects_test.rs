@@ -33,7 +33,8 @@ use super::tests::save;
 use crate::testing::{MIRA, World, vo};
 
 /// What only the token endpoint or the outbox shows: their crates have tests of their own for these.
-const ELSEWHERE: [&str; 7] = [
+const ELSEWHERE: [&str; 8] = [
+    "lines-role_audiences",
     "backchannel_logout_uri",
     "dpop_bound_access_tokens",
     "tls_client_certificate_bound_access_tokens",

@@ -53,7 +53,7 @@ impl Part {
     pub(super) fn settings(self, profile: Profile, vouches: bool) -> (Vec<Setting>, Vec<Setting>) {
         match self {
             Self::Itself => (itself().into_iter().chain(knowledge(profile)).collect(), folded(vouches)),
-            Self::Access => (access(), Vec::new()),
+            Self::Access => (access(vouches), Vec::new()),
             Self::Tokens => (tokens(), Vec::new()),
             Self::Proof => (proof(), Vec::new()),
         }
@@ -165,7 +165,7 @@ pub(super) fn other_scopes() -> Setting {
     }
 }
 
-fn access() -> Vec<Setting> {
+fn access(is_administrator: bool) -> Vec<Setting> {
     let grants = settings! {
         Of::Grant(GrantType::AuthorizationCode), Tick, "applications-grant-code", "applications-grant-code-hint", always;
         Of::Grant(GrantType::RefreshToken), Tick, "applications-grant-refresh", "applications-grant-refresh-hint", always;
@@ -182,7 +182,11 @@ fn access() -> Vec<Setting> {
             |client| client.allow_introspection && has_proof(client);
         Field("requests_per_minute"), Number, "applications-rate", "applications-rate-hint", always;
     };
-    [other_scopes()].into_iter().chain(grants).chain(more).collect()
+    let roles = settings! {
+        Field("role_audiences"), Lines, "applications-role-audiences", "applications-role-audiences-hint", always;
+    };
+    let roles = roles.into_iter().filter(|_| is_administrator);
+    [other_scopes()].into_iter().chain(grants).chain(roles).chain(more).collect()
 }
 
 /// Signatures that every realm can make.

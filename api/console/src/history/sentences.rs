@@ -133,6 +133,8 @@ pub(super) const SENTENCES: &[(&str, &str, &[Part])] = &[
     ("idm.agree", "history-idm-agree", &[Text("")]),
     ("idm.sync", "history-idm-sync", &[Text("")]),
     ("idm.groups_missing", "history-idm-groups-missing", &[Text(""), Person("user")]),
+    ("idm.user_missing", "history-idm-user-missing", &[Text(""), Person("user")]),
+    ("idm.user_found", "history-idm-user-found", &[Text(""), Person("user")]),
     ("idm.ambiguous", "history-idm-ambiguous", &[Text(""), Person("user")]),
     ("user.import", "history-user-import", &[Person("")]),
     ("user.set_manager", "history-user-set-manager", &[Person(""), Text("to_manager")]),

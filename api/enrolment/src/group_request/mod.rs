@@ -21,7 +21,7 @@ pub use ask::{AskError, MAX_NOTES, MAX_PENDING, ask, take_over};
 pub use decide::{DecideError, Decision, decide};
 pub use deciders::deciders;
 pub(crate) use deciders::in_charge;
-pub use leave::leave;
+pub use leave::{LeaveGroupError, leave};
 pub use list::{Filter, MAX_LISTED, Shown, TooMany, list, look, own, shown, waiting};
 pub use remind::{AGE, due, remind};
 pub use withdraw::withdraw;

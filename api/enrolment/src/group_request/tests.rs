@@ -228,7 +228,7 @@ fn members_leave_by_themselves_with_all_that_is_below() {
     }
     let mira = scene.by(MIRA);
     for _ in 0..2 {
-        scene.decided(|tx| leave(tx, &vo(), CMS, &mira));
+        scene.decided(|tx| leave(tx, &vo(), CMS, &[CMS, PROD].into(), &mira));
     }
     assert!(!scene.is_in(MIRA, CMS) && !scene.is_in(MIRA, PROD) && scene.is_in(PAT, PROD));
 }

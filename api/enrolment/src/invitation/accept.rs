@@ -15,7 +15,6 @@ use woad_identity::user::User;
 
 use super::give::fulfil;
 use super::mail::tell_inviter;
-use super::rights::is_authorized;
 use super::{NoInvitation, gone};
 
 /// How long a decision may take, once somebody asks for it.
@@ -60,7 +59,7 @@ pub fn accept(
     let Some(person) = user::get(tx, &realm.key, id)? else { return gone() };
     let (named, of) = (found.key.1.to_string(), json!({ "user": id.to_string() }));
     let is_invited = has_address(&person.row, &found.row.email);
-    if is_invited && is_authorized(tx, &realm.key, &found.row, Some(id))? {
+    if is_invited && access::is_invitation_authorized(tx, &realm.key, &found.row, Some(id))? {
         fulfil(tx, &found, id, caller)?;
         domain::record(tx, &allowed, "invitation.accept", &named, of)?;
         return Ok(TxDecision::Commit(Ok(Accepted::Joined)));

@@ -2,7 +2,7 @@
 
 use raft_store_core::{Abort, Stored, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::access::{Allowed, Caller};
+use woad_identity::access::{self, Allowed, Caller};
 use woad_identity::domain::{self, user};
 use woad_identity::invitation::{self, Invitation, Invitations};
 use woad_identity::realm::Realms;
@@ -10,7 +10,6 @@ use woad_identity::{Decided, InvitationId, RealmId, UserId};
 
 use super::give::fulfil;
 use super::mail::tell_claimant;
-use super::rights::may_let_in;
 use super::{NoInvitation, gone};
 
 /// Takes an invitation back: its link works no more, and a member who wanted to use it gets nothing by it.
@@ -19,7 +18,7 @@ use super::{NoInvitation, gone};
 /// Inner: [`NoInvitation`].
 pub fn withdraw(tx: &mut Tx<'_>, realm: &RealmId, id: InvitationId, caller: &Caller) -> Decided<(), NoInvitation> {
     let Some(found) = invitation::get(tx, realm, id)? else { return gone() };
-    let allowed = may_let_in(tx, realm, &found.row.groups()?, caller)?;
+    let allowed = access::may_admit(tx, realm, &found.row.groups()?, caller)?;
     tx.delete::<Invitations>(&found.key)?;
     domain::record(tx, &allowed, "invitation.withdraw", &id.to_string(), json!({}))?;
     Ok(TxDecision::Commit(Ok(())))
@@ -68,6 +67,6 @@ fn claimed<'a>(
     caller: &'a Caller,
 ) -> Result<Option<(Stored<Invitations>, UserId, Allowed<'a>)>, Abort> {
     let Some(found) = invitation::get(tx, realm, id)? else { return Ok(None) };
-    let allowed = may_let_in(tx, realm, &found.row.groups()?, caller)?;
+    let allowed = access::may_admit(tx, realm, &found.row.groups()?, caller)?;
     Ok(found.row.claimant()?.map(|claimant| (found, claimant, allowed)))
 }

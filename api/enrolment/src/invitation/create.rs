@@ -2,7 +2,7 @@
 
 use raft_store_core::{Read as _, Stored, Tx, TxDecision};
 use serde_json::json;
-use woad_identity::access::Caller;
+use woad_identity::access::{self, Caller};
 use woad_identity::domain::{self, group};
 use woad_identity::invitation::{self, Invitation, Invitations};
 use woad_identity::outbox::OutboxError;
@@ -12,7 +12,6 @@ use woad_identity::{Class, Decided, GroupId, InvitationId, Refusal};
 
 use super::NoInvitation;
 use super::mail::invite;
-use super::rights::may_let_in;
 use crate::letter::Fresh;
 
 /// Groups of one invitation.
@@ -79,7 +78,7 @@ pub fn create(
     fresh: &Fresh,
     caller: &Caller,
 ) -> Decided<Stored<Invitations>, InviteError> {
-    let allowed = may_let_in(tx, &realm.key, &new.groups, caller)?;
+    let allowed = access::may_admit(tx, &realm.key, &new.groups, caller)?;
     if let Some(known) = invitation::get(tx, &realm.key, id)? {
         return Ok(TxDecision::NoWrite(Ok(known)));
     }
@@ -125,7 +124,7 @@ pub fn send_again(
     caller: &Caller,
 ) -> Decided<Stored<Invitations>, InviteError> {
     let Some(found) = invitation::get(tx, &realm.key, id)? else { return refuse(NoInvitation.into()) };
-    let allowed = may_let_in(tx, &realm.key, &found.row.groups()?, caller)?;
+    let allowed = access::may_admit(tx, &realm.key, &found.row.groups()?, caller)?;
     let stored = match invite(tx, realm, id, found.row, fresh)? {
         Ok(stored) => stored,
         Err(error) => return refuse(error.into()),

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use raft_store_core::{Abort, Read, Stored, View};
-use woad_identity::access::Caller;
+use woad_identity::access::{self, Caller};
 use woad_identity::domain::{group, user};
 use woad_identity::invitation::{self, Invitations};
 use woad_identity::opaque::TokenHash;
@@ -13,7 +13,6 @@ use woad_identity::realm::Realms;
 use woad_identity::user::User;
 use woad_identity::{RealmId, UserId};
 
-use super::rights::lets_in;
 use crate::offered::{OfferedGroup, offered_groups};
 
 /// An invitation, with what its record names by ids.
@@ -58,7 +57,7 @@ pub fn open(read: &impl Read, realm: &RealmId, token: &TokenHash) -> Result<Opti
 /// # Errors
 /// When storage fails, or the caller's session has ended.
 pub fn invites_all(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, Abort> {
-    lets_in(read, realm, &[], caller)
+    access::can_admit(read, realm, &[], caller)
 }
 
 /// The groups to which a caller may invite, of those that the realm offers. Whoever may decide about everybody may also name others.
@@ -68,7 +67,7 @@ pub fn invites_all(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result
 pub fn invitable_groups(read: &impl Read, realm: &Stored<Realms>, caller: &Caller) -> Result<Vec<OfferedGroup>, Abort> {
     let mut kept = Vec::new();
     for group in offered_groups(read, realm)? {
-        if lets_in(read, &realm.key, &[group.id], caller)? {
+        if access::can_admit(read, &realm.key, &[group.id], caller)? {
             kept.push(group);
         }
     }
@@ -88,7 +87,7 @@ pub fn list(view: &View<'_>, realm: &Stored<Realms>, caller: &Caller) -> Result<
         let waits = view.now().0 < found.row.link_ends_ms || !found.row.claimant.is_empty();
         let may = match known.get(&found.row.groups) {
             Some(may) => *may,
-            None => lets_in(view, &realm.key, &found.row.groups()?, caller)?,
+            None => access::can_admit(view, &realm.key, &found.row.groups()?, caller)?,
         };
         known.insert(found.row.groups.clone(), may);
         if waits && may {

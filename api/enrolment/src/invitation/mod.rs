@@ -11,7 +11,6 @@ mod give;
 mod list;
 mod mail;
 mod register;
-mod rights;
 
 #[cfg(test)]
 mod tests;

@@ -1,6 +1,7 @@
 //! People without an account who are invited.
 
 use raft_store_core::{Read as _, Stored, Tx, TxDecision};
+use woad_identity::access;
 use woad_identity::invitation::{self, Invitation, Invitations};
 use woad_identity::opaque::TokenHash;
 use woad_identity::realm::Realms;
@@ -9,7 +10,6 @@ use woad_identity::{Caller, Class, Decided, Refusal, RequestId, UserId};
 
 use super::NoInvitation;
 use super::accept::patience;
-use super::rights::is_authorized;
 use crate::letter::Fresh;
 use crate::registration::{self, AccountError, AdmitError, ApplyError, NewRegistration};
 
@@ -82,7 +82,7 @@ pub fn register(
     };
     let new = NewRegistration { invitation: Some(found.key.1), group: None, ..new.clone() };
     let is_invited = mailbox::is_same(trimmed(&new.email), &found.row.email);
-    if is_invited && is_authorized(tx, &realm.key, &found.row, None)? {
+    if is_invited && access::is_invitation_authorized(tx, &realm.key, &found.row, None)? {
         let admitted = registration::admit(tx, realm, &new, id, person, fresh, caller)?;
         return Ok(admitted.map(|done| done.map(|_| Registered::Admitted).map_err(RegisterError::from)));
     }

@@ -2,6 +2,7 @@
 
 use raft_store_core::{Read as _, Stored, Tx, TxDecision};
 use serde_json::json;
+use woad_identity::access;
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::{Admission, Realms};
 use woad_identity::registration::{RegistrationRequest, RegistrationRequests, RequestStatus};
@@ -10,7 +11,7 @@ use woad_identity::{Caller, Decided, RequestId, UserId, domain};
 use super::known::member_at;
 use super::mail::{ask_to_confirm, tell_member};
 use super::new::{ApplyError, NewRegistration};
-use super::rights::{is_trusted, may_label};
+use super::rights::is_trusted;
 use super::{put, refuse};
 use crate::letter::{Fresh, may_cause_mail};
 
@@ -33,7 +34,7 @@ pub fn apply(
         return refuse(ApplyError::Closed);
     }
     let trusted = is_trusted(tx, realm, caller)?;
-    let labelled = !new.labels.is_empty() && may_label(tx, realm, caller)?;
+    let labelled = !new.labels.is_empty() && access::can_label_new_user(tx, &realm.key, caller)?;
     let row = match new.record(tx, realm, person, labelled)? {
         Ok(row) => row,
         Err(error) => return refuse(error),

@@ -13,7 +13,7 @@ use woad_identity::{Class, Decided, Refusal, RequestId, domain};
 
 use super::account::{self, AccountError};
 use super::mail::{tell_approved, tell_refused};
-use super::rights::{may_decide, may_label};
+use super::rights::may_decide;
 use super::{KEPT, NoSuchRequest, after, put, refuse};
 use crate::letter::Fresh;
 
@@ -119,7 +119,7 @@ pub fn decide(
     let mut row = found.row;
     let row = match decision {
         Decision::Approve { labels } => {
-            if !labels.is_empty() && may_label(tx, realm, caller)? {
+            if !labels.is_empty() && access::can_label_new_user(tx, &realm.key, caller)? {
                 add_labels(&mut row, labels);
             }
             let person = match account::make(tx, realm, &row, caller)? {

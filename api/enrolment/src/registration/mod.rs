@@ -41,7 +41,6 @@ pub use mail::LINK_LIFE;
 pub use merge::{MergeError, merge, offer};
 pub use new::{ApplyError, MAX_NOTES, NewRegistration};
 pub use one::one;
-pub(crate) use rights::{give_roles, may_let_in};
 pub use send_again::{SendAgainError, send_again};
 pub use similar::{Likeness, similar};
 pub use take_over::take_over;

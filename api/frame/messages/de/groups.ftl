@@ -12,6 +12,8 @@ groups-leave-below =
     }
 groups-leave-submit = Gruppe verlassen
 groups-left = Sie sind nicht mehr in { $group }.
+groups-leave-mandatory = Sie können { $group } nicht selbst verlassen, weil für die Mitglieder Einschränkungen gelten. Wenden Sie sich an die Gruppenleitung oder die Administration.
+groups-leave-from-source = Ihre Mitgliedschaft in { $group } stammt von dem Dienst, der Ihr Konto verwaltet. Sie muss dort beendet werden.
 groups-title = In eine Gruppe
 groups-words = Wer sich um die Gruppe kümmert, entscheidet. Die Antwort sehen Sie auf dieser Seite.
 groups-group = Gruppe

@@ -12,6 +12,8 @@ groups-leave-below =
     }
 groups-leave-submit = Leave the group
 groups-left = You are no longer in { $group }.
+groups-leave-mandatory = You cannot leave { $group } yourself, because restrictions apply to its members. Ask a manager of the group or an administrator.
+groups-leave-from-source = Your membership in { $group } comes from the service that manages your account. It has to be ended there.
 groups-title = Join a group
 groups-words = Those who look after the group decide. You see the answer on this page.
 groups-group = Group

@@ -12,6 +12,8 @@ groups-leave-below =
     }
 groups-leave-submit = Quitter le groupe
 groups-left = Vous n’êtes plus dans { $group }.
+groups-leave-mandatory = Vous ne pouvez pas quitter { $group } vous-même, car des restrictions s’appliquent à ses membres. Adressez-vous à un responsable du groupe ou à un administrateur.
+groups-leave-from-source = Votre appartenance à { $group } provient du service qui gère votre compte. C’est là qu’il faut y mettre fin.
 groups-title = Rejoindre un groupe
 groups-words = Les responsables du groupe décident. Leur réponse s’affichera sur cette page.
 groups-group = Groupe

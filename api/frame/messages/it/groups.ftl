@@ -12,6 +12,8 @@ groups-leave-below =
     }
 groups-leave-submit = Lascia il gruppo
 groups-left = Non fa più parte di { $group }.
+groups-leave-mandatory = Non può lasciare { $group } autonomamente, perché ai suoi membri si applicano restrizioni. Si rivolga a un responsabile del gruppo o a un amministratore.
+groups-leave-from-source = La sua appartenenza a { $group } proviene dal servizio che gestisce il suo account. Va terminata lì.
 groups-title = Entra in un gruppo
 groups-words = Decidono i responsabili del gruppo. Vedrà la risposta in questa pagina.
 groups-group = Gruppo

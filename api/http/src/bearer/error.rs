@@ -7,6 +7,7 @@ use http::{HeaderValue, StatusCode};
 use raft_store_core::Denied;
 use serde_json::json;
 use woad_identity::binding::DpopFault;
+use woad_identity::session::Acr;
 
 use crate::error::{Problem, ScimError, Shape};
 
@@ -49,6 +50,9 @@ pub enum BearerError {
     /// The token is valid, but whom or what the request is about has more rights than the token's person or client.
     #[error("Whom or what this is about has more rights than the caller: an administrator has to do it")]
     Outranked,
+    /// An MFA rule covers the user, who signed in with a single factor (RFC 9470 §3).
+    #[error("This permission needs a sign-in with a second factor: sign in again with a browser or the device flow")]
+    StepUpRequired,
     /// The token was issued to a client for itself, where a user's token is needed.
     #[error("A token of a user is required")]
     NoUser,
@@ -60,6 +64,7 @@ impl From<Denied> for BearerError {
             Denied::Ended => Self::Invalid,
             Denied::Needs(needed) => Self::Scope { needed },
             Denied::Outranked => Self::Outranked,
+            Denied::StepUpRequired => Self::StepUpRequired,
         }
     }
 }
@@ -70,7 +75,9 @@ impl BearerError {
     pub const fn status(&self) -> StatusCode {
         match self {
             Self::Several | Self::Malformed | Self::TooLong => StatusCode::BAD_REQUEST,
-            Self::Missing | Self::Invalid | Self::Key | Self::Certificate | Self::Proof(_) => StatusCode::UNAUTHORIZED,
+            Self::Missing | Self::Invalid | Self::Key | Self::Certificate | Self::Proof(_) | Self::StepUpRequired => {
+                StatusCode::UNAUTHORIZED
+            }
             Self::Scope { .. } | Self::Outranked | Self::NoUser => StatusCode::FORBIDDEN,
         }
     }
@@ -82,6 +89,7 @@ impl BearerError {
             Self::Several | Self::Malformed | Self::TooLong => "invalid_request",
             Self::Invalid | Self::Key | Self::Certificate => "invalid_token",
             Self::Proof(_) => "invalid_dpop_proof",
+            Self::StepUpRequired => "insufficient_user_authentication",
             Self::Scope { .. } | Self::Outranked | Self::NoUser => "insufficient_scope",
         }
     }
@@ -92,12 +100,13 @@ impl BearerError {
             Self::Missing => return "Bearer realm=\"woad\"".to_owned(),
             other => other.code(),
         };
-        let scope = match self {
+        let requirement = match self {
+            Self::StepUpRequired => format!(", acr_values=\"{}\"", Acr::MultiFactor.name()),
             Self::Scope { needed } => format!(", scope=\"{needed}\""),
             _ => String::new(),
         };
         let scheme = if matches!(self, Self::Key | Self::Proof(_)) { "DPoP" } else { "Bearer" };
-        format!("{scheme} realm=\"woad\", error=\"{error}\", error_description=\"{self}\"{scope}")
+        format!("{scheme} realm=\"woad\", error=\"{error}\", error_description=\"{self}\"{requirement}")
     }
 
     /// The answer in an endpoint's shape.
@@ -135,6 +144,13 @@ mod tests {
                 BearerError::Invalid,
                 401,
                 "Bearer realm=\"woad\", error=\"invalid_token\", error_description=\"Invalid access token\"",
+            ),
+            (
+                BearerError::StepUpRequired,
+                401,
+                "Bearer realm=\"woad\", error=\"insufficient_user_authentication\", error_description=\"This permission \
+                 needs a sign-in with a second factor: sign in again with a browser or the device flow\", \
+                 acr_values=\"https://refeds.org/profile/mfa\"",
             ),
             (
                 BearerError::Several,

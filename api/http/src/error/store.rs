@@ -82,6 +82,11 @@ impl From<StoreError> for Unavailable {
                 retry_after: None,
                 ..Self::new("full", "Storage is full, nothing happened")
             },
+            StoreError::Denied(Denied::StepUpRequired) => Self {
+                status: StatusCode::FORBIDDEN,
+                retry_after: None,
+                ..Self::new("not-allowed", "Sign in with a second factor first, nothing happened")
+            },
             StoreError::Denied(why) => Self {
                 status: if why == Denied::Ended { StatusCode::UNAUTHORIZED } else { StatusCode::FORBIDDEN },
                 retry_after: None,

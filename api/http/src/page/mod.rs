@@ -48,6 +48,8 @@ pub enum PageFault {
     LinkGone,
     /// The user who is signed in may not do this.
     Forbidden,
+    /// The user may do this only after presenting a second factor.
+    StepUpRequired,
     /// Nothing here.
     NotFound,
     /// Too many attempts.
@@ -84,7 +86,7 @@ impl PageFault {
             | Self::RedirectMissing
             | Self::BadRequest
             | Self::Stale => StatusCode::BAD_REQUEST,
-            Self::Forged | Self::Forbidden => StatusCode::FORBIDDEN,
+            Self::Forged | Self::Forbidden | Self::StepUpRequired => StatusCode::FORBIDDEN,
             Self::LinkGone => StatusCode::GONE,
             Self::NotFound => StatusCode::NOT_FOUND,
             Self::Throttled => StatusCode::TOO_MANY_REQUESTS,
@@ -106,6 +108,7 @@ impl PageFault {
             Self::Forged => "forged",
             Self::LinkGone => "link-gone",
             Self::Forbidden => "forbidden",
+            Self::StepUpRequired => "step-up",
             Self::NotFound | Self::Refused(RequestRejected::NotFound) => "not-found",
             Self::Throttled => "throttled",
             Self::Unavailable => "unavailable",
@@ -177,6 +180,7 @@ impl ErrorPage {
             StoreError::Unknown { .. } => PageFault::Unknown,
             StoreError::Denied(Denied::Ended) => PageFault::Stale,
             StoreError::Denied(Denied::Needs(_) | Denied::Outranked) => PageFault::Forbidden,
+            StoreError::Denied(Denied::StepUpRequired) => PageFault::StepUpRequired,
             _ => PageFault::Unavailable,
         };
         self.retry_after = Unavailable::from(error).retry_after();

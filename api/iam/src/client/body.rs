@@ -222,6 +222,8 @@ impl ClientBody {
             pairwise_sector: None,
             owner_scope: None,
             locked_fields: None,
+            role_audiences: None,
+            allows_forward_references: false,
             saml_metadata: None,
             saml_name_id: None,
             saml_attributes: None,

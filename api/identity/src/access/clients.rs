@@ -1,4 +1,4 @@
-//! Changes of clients that need more than the permission to manage them.
+//! Operations on clients for which the permission to manage them is not the deciding one.
 
 use raft_store_core::{Abort, Read};
 
@@ -8,16 +8,20 @@ use super::right::Right;
 use crate::app_role::Catalogues;
 use crate::client::{Client, GrantType};
 use crate::ids::{ClientId, RealmId};
+use crate::token::VerifiedToken;
 
-/// Checks the grant types that a client gains. Only an administrator adds the password grant, whose clients see passwords.
-pub(crate) fn may_add_grants(
+/// Checks the abilities that a client gains. Only an administrator adds the password grant, whose clients see passwords, or
+/// allows a client the roles of another.
+pub(crate) fn may_extend_client(
     read: &impl Read,
     realm: &RealmId,
     caller: &Caller,
     old: Option<&Client>,
     new: &Client,
 ) -> Result<(), Abort> {
-    if new.may_use(GrantType::Password) && !old.is_some_and(|old| old.may_use(GrantType::Password)) {
+    let gains_passwords = new.may_use(GrantType::Password) && !old.is_some_and(|old| old.may_use(GrantType::Password));
+    let gains_roles = new.role_audiences.iter().any(|audience| !old.is_some_and(|old| old.has_role_audience(audience)));
+    if gains_passwords || gains_roles {
         may(read, realm, caller, Right::Administer)?;
     }
     Ok(())
@@ -35,4 +39,11 @@ pub(crate) fn may_delete_roles_of(
         may(read, realm, caller, Right::Operate)?;
     }
     Ok(())
+}
+
+/// Whether a token may request decisions of a client's policies. It must be that client's token about itself: the holder of
+/// a user's token must not learn about other users.
+#[must_use]
+pub fn can_request_decisions(token: &VerifiedToken, client: &ClientId) -> bool {
+    token.user.is_none() && token.service.is_none() && token.client == *client
 }

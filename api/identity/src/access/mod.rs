@@ -21,10 +21,15 @@
 //!
 //! Some operations need no right, only a secret: a password, a code, a refresh token, or a one-time link.
 
+mod audience;
 mod caller;
 mod clients;
+mod enrolment;
+mod governance;
+mod leaving;
 mod own_roles;
 mod part;
+mod privileges;
 mod range;
 mod rank;
 mod right;
@@ -32,8 +37,11 @@ mod role;
 mod seen;
 mod several;
 mod standing;
+mod step_up;
 mod user_summary;
 
+#[cfg(test)]
+mod audience_test;
 #[cfg(test)]
 mod escalation_test;
 #[cfg(test)]
@@ -41,21 +49,31 @@ mod roles_test;
 #[cfg(test)]
 mod settings_test;
 #[cfg(test)]
+mod step_up_test;
+#[cfg(test)]
 mod tests;
 
 use raft_store_core::{Abort, Chain, Denied, Read, Tx};
 use serde_json::Value;
 
+pub(crate) use audience::{may_carry_roles, requires_second_factor};
 pub use caller::{Caller, Who};
-pub(crate) use clients::{may_add_grants, may_delete_roles_of};
+pub use clients::can_request_decisions;
+pub(crate) use clients::{may_delete_roles_of, may_extend_client};
+pub use enrolment::{can_admit, can_label_new_user, is_invitation_authorized, joining_grants_roles, may_admit};
+pub use governance::{can_approve, can_confirm_access, can_skip_approval};
+pub use leaving::first_mandatory_group;
 pub use own_roles::extends_own_role;
 pub(crate) use own_roles::{CurrentRoles, may_grant_permanently};
 pub use part::Part;
+pub use privileges::is_privileged_user;
+pub(crate) use privileges::{is_privileged_client, privileges};
 pub use rank::manages_client;
 pub(crate) use rank::{Whose, at_least, may_manage, may_rename_group};
 pub use right::Right;
 pub use seen::Seen;
 pub use several::which;
+pub use step_up::{has_recent_login, needs_step_up};
 
 use crate::event;
 use crate::ids::RealmId;
@@ -84,6 +102,9 @@ fn require(read: &impl Read, realm: &RealmId, caller: &Caller, right: Right) -> 
     let standing = Standing::of(read, realm, caller)?;
     if !standing.has(read, realm, right)? {
         return Err(Abort::denied(Denied::Needs(right.needed(caller.person()))));
+    }
+    if !right.is_self_service(caller.person()) && standing.lacks_required_factor(read)? {
+        return Err(Abort::denied(Denied::StepUpRequired));
     }
     match right.over().filter(|person| caller.person() != Some(*person)) {
         Some(person) if !standing.is_at_least(read, realm, Whose::Person(person))? => {

@@ -5,11 +5,12 @@ use std::collections::BTreeSet;
 use raft_store_core::{Abort, Denied, Read};
 
 use super::caller::Caller;
+use super::privileges::privileges;
 use super::right::Right;
 use super::standing::Standing;
 use super::{Allowed, may};
 use crate::app_role::{self, RoleName};
-use crate::client::{self, Client, registration};
+use crate::client::{self, Client};
 use crate::group;
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
 use crate::role::{self, Role};
@@ -110,7 +111,7 @@ impl Standing {
             return Ok(true);
         }
         match self {
-            Self::Session(user) | Self::OfPerson { user, .. } => {
+            Self::Session(user, _) | Self::OfPerson { user, .. } => {
                 app_role::held::has_for_ever(read, realm, user.key.1, roles)
             }
             Self::Operator | Self::OfClient(_) | Self::OfManager | Self::None => Ok(false),
@@ -121,7 +122,7 @@ impl Standing {
 impl Whose<'_> {
     fn roles(self, read: &impl Read, realm: &RealmId) -> Result<Vec<Role>, Abort> {
         match self {
-            Self::Person(id) => of_person(read, realm, id),
+            Self::Person(id) => user::get(read, realm, id)?.map_or(Ok(Vec::new()), |user| privileges(read, &user)),
             Self::Groups(groups) if role::are_given_to(read, realm, groups)? => Ok(vec![Role::Administrator]),
             Self::Groups(_) => Ok(Vec::new()),
             Self::Client(client) => {
@@ -131,20 +132,4 @@ impl Whose<'_> {
             }
         }
     }
-}
-
-/// The roles that somebody has or will have, and those that their clients are as good as.
-fn of_person(read: &impl Read, realm: &RealmId, id: UserId) -> Result<Vec<Role>, Abort> {
-    let Some(user) = user::get(read, realm, id)? else { return Ok(Vec::new()) };
-    let mut roles: Vec<Role> = role::in_record(&user.row).collect();
-    roles.extend(group::managed_by(read, realm, id)?.into_iter().map(Role::Manager));
-    roles.extend(role::ever_given(read, realm, id)?);
-    // What took two administrators to give is not to be had by a new password from the help desk.
-    roles.extend(app_role::held::has_approved(read, realm, id)?.then_some(Role::Administrator));
-    for owned in registration::clients_of(read, realm, id)? {
-        if let Some(client) = client::get(read, realm, &owned)? {
-            roles.extend(Role::of_client_with_all(&client.row.scopes()?));
-        }
-    }
-    Ok(roles)
 }

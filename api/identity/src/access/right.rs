@@ -99,6 +99,22 @@ impl Right {
         }
     }
 
+    /// Whether `caller` has this permission without any role.
+    pub(super) fn is_self_service(self, caller: Option<UserId>) -> bool {
+        match self {
+            Self::ReadPerson(user)
+            | Self::ReadGroupsOf(user)
+            | Self::ReadAccount(user)
+            | Self::ReadOwned(user)
+            | Self::ChangeProfile(user)
+            | Self::ActFor(user)
+            | Self::ChangeLinks(user)
+            | Self::LinkCertificate(user) => caller == Some(user),
+            Self::ReadGroups | Self::ReadScopes | Self::OwnClients => true,
+            _ => false,
+        }
+    }
+
     /// The scope that a token needs for this right, as its holder is told; `person`: whom it is about.
     pub(super) fn needed(self, person: Option<UserId>) -> &'static str {
         let own = |user| person == Some(user);

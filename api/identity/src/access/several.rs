@@ -14,5 +14,7 @@ use crate::ids::RealmId;
 /// When what the caller presented does not count any more, or storage fails.
 pub fn which(read: &impl Read, realm: &RealmId, caller: &Caller, rights: &[Right]) -> Result<Vec<bool>, Abort> {
     let standing = Standing::of(read, realm, caller)?;
-    rights.iter().map(|right| Ok(right.over().is_none() && standing.has(read, realm, *right)?)).collect()
+    let is_limited = standing.lacks_required_factor(read)?;
+    let is_usable = |right: Right| right.over().is_none() && (!is_limited || right.is_self_service(caller.person()));
+    rights.iter().map(|right| Ok(is_usable(*right) && standing.has(read, realm, *right)?)).collect()
 }

@@ -9,19 +9,36 @@ use crate::ids::RealmId;
 use crate::obstacle::{self, Way};
 use crate::role::{self, Role};
 use crate::scope::ScopeList;
+use crate::session::Amr;
 use crate::user::{self, Users};
 use crate::{group, idm, realm, session, token};
+
+/// How the user behind a session or token authenticated.
+#[derive(Clone, Copy)]
+pub(super) enum Strength {
+    SingleFactor,
+    MultiFactor,
+    /// It cannot be known, and MFA rules are not applied.
+    Unchecked,
+}
+
+impl Strength {
+    fn from_methods(methods: &[Amr]) -> Self {
+        if Amr::are_two_factors(methods) { Self::MultiFactor } else { Self::SingleFactor }
+    }
+}
 
 pub(super) enum Standing {
     Operator,
     /// A browser session: the person's roles decide.
-    Session(Box<Stored<Users>>),
+    Session(Box<Stored<Users>>, Strength),
     /// An access token about a person: its scopes and the person's roles decide.
     OfPerson {
         scopes: ScopeList,
         user: Box<Stored<Users>>,
         /// Whether it gives the rights that everybody has over their own data.
         own: bool,
+        strength: Strength,
     },
     /// A client's access token for itself: its scopes decide.
     OfClient(ScopeList),
@@ -37,7 +54,8 @@ impl Standing {
         Ok(match &caller.shown {
             Shown::Operator => Self::Operator,
             Shown::Session(of, hash) if of == realm => {
-                Self::Session(Box::new(session::live(read, realm, hash)?.map_err(|_| ended())?.user().clone()))
+                let session = session::live(read, realm, hash)?.map_err(|_| ended())?;
+                Self::Session(Box::new(session.user().clone()), Strength::from_methods(session.amr()))
             }
             Shown::Token(of, token) if of == realm => {
                 let realm = realm::get(read, realm)?.ok_or_else(ended)?;
@@ -45,8 +63,13 @@ impl Standing {
                 let scopes = token::present_scopes(read, &realm, &live, token)?;
                 // What people may see and do of their own would lead to the groups that such a token must not speak of.
                 let own = token.groups().is_none();
+                let strength = match token.sign_in().1.as_slice() {
+                    // Nodes of 0.3 leave `amr` out of most tokens.
+                    [] if read.level() < Level::RELEASE_0_4 => Strength::Unchecked,
+                    methods => Strength::from_methods(methods),
+                };
                 match live.user {
-                    Some(user) => Self::OfPerson { scopes, user: Box::new(user), own },
+                    Some(user) => Self::OfPerson { scopes, user: Box::new(user), own, strength },
                     None => Self::OfClient(scopes),
                 }
             }
@@ -59,7 +82,7 @@ impl Standing {
                 if obstacle::between(read, &user, Way::Session)?.is_some() {
                     return Err(ended());
                 }
-                Self::Session(Box::new(user))
+                Self::Session(Box::new(user), Strength::Unchecked)
             }
             Shown::Session(..) | Shown::Token(..) | Shown::ScimKey(..) | Shown::Inviter(_) | Shown::Nothing => {
                 Self::None
@@ -75,7 +98,7 @@ impl Standing {
             Self::OfManager => return Ok(right == Right::Supply),
             Self::None => return Ok(false),
             Self::OfPerson { scopes, .. } if !by_scope(scopes) => return self.has_in_person(read, realm, right),
-            Self::Session(user) | Self::OfPerson { user, .. } => user,
+            Self::Session(user, _) | Self::OfPerson { user, .. } => user,
         };
         // Nobody can be made an auditor before the upgrade is finalised. Until then readers see the history, as in 0.2.
         let early = right == Right::ReadHistory && read.level() < Level::PEOPLE;
@@ -90,8 +113,8 @@ impl Standing {
     /// Whether the right is one that users have over their own data, or over the groups they manage.
     fn has_in_person(&self, read: &impl Read, realm: &RealmId, right: Right) -> Result<bool, Abort> {
         let (person, acts) = match self {
-            Self::Session(user) => (user.key.1, true),
-            Self::OfPerson { scopes, user, own: true } => (user.key.1, scopes.allows(SELF_WRITE)),
+            Self::Session(user, _) => (user.key.1, true),
+            Self::OfPerson { scopes, user, own: true, .. } => (user.key.1, scopes.allows(SELF_WRITE)),
             Self::Operator | Self::OfPerson { .. } | Self::OfClient(_) | Self::OfManager | Self::None => {
                 return Ok(false);
             }
@@ -99,7 +122,7 @@ impl Standing {
         let manages_any = || group::manages_any(read, realm, person);
         // Managers look for the people whom they add. Their tokens don't: those are with applications, which have no use for
         // everybody's names.
-        let chooses = || -> Result<bool, Abort> { Ok(matches!(self, Self::Session(_)) && manages_any()?) };
+        let chooses = || -> Result<bool, Abort> { Ok(matches!(self, Self::Session(..)) && manages_any()?) };
         let shows = |part: Part| match self {
             Self::OfPerson { scopes, .. } => part.is_shown_by(scopes),
             _ => true,
@@ -112,8 +135,8 @@ impl Standing {
             Right::ReadOwned(user) => user == person && shows(Part::Rest),
             Right::ReadGroups | Right::ReadScopes => true,
             Right::ChangeProfile(user) | Right::ActFor(user) | Right::ChangeLinks(user) => acts && user == person,
-            Right::LinkCertificate(user) => matches!(self, Self::Session(_)) && user == person,
-            Right::ProveForClients => matches!(self, Self::Session(_)),
+            Right::LinkCertificate(user) => matches!(self, Self::Session(..)) && user == person,
+            Right::ProveForClients => matches!(self, Self::Session(..)),
             Right::OwnClients => acts,
             Right::ManageGroup(id) | Right::ReadGroup(id) => acts && group::manages(read, realm, person, id)?,
             Right::MakeSubgroups => acts && manages_any()?,
@@ -143,7 +166,7 @@ impl Standing {
         let by_scope = |scopes: &ScopeList| Role::of_token_with(scopes).contains(&Role::Administrator);
         match self {
             Self::Operator => true,
-            Self::Session(user) => user.row.administrator,
+            Self::Session(user, _) => user.row.administrator,
             Self::OfPerson { scopes, user, .. } => user.row.administrator && by_scope(scopes),
             Self::OfClient(scopes) => by_scope(scopes),
             Self::OfManager | Self::None => false,
@@ -159,7 +182,7 @@ impl Standing {
         };
         Ok(match self {
             Self::Operator => true,
-            Self::Session(user) => cover(&of_person(user)?),
+            Self::Session(user, _) => cover(&of_person(user)?),
             Self::OfPerson { scopes, user, .. } => cover(&Role::of_token_with(scopes)) && cover(&of_person(user)?),
             Self::OfClient(scopes) => cover(&Role::of_token_with(scopes)),
             Self::OfManager | Self::None => theirs.is_empty(),

@@ -15,7 +15,7 @@ impl Standing {
         realm: &RealmId,
         right: Right,
     ) -> Result<Option<UserId>, Abort> {
-        let (Self::Session(user) | Self::OfPerson { user, .. }) = self else { return Ok(None) };
+        let (Self::Session(user, _) | Self::OfPerson { user, .. }) = self else { return Ok(None) };
         let shows_others = match right {
             Right::ReadPerson(id) | Right::ReadAccount(id) | Right::ReadGroupsOf(id) => id != user.key.1,
             Right::FindPeople | Right::ReadGroup(_) | Right::ManageGroup(_) => true,

@@ -5,10 +5,12 @@ use raft_store_core::Timestamp;
 use woad_http::{ClientCall, Services};
 use woad_identity::client::GrantType;
 use woad_identity::direct::{DirectAsk, PresentedCertificate, redeem_certificate};
+use woad_identity::presented::Presented;
 use woad_identity::scope::ScopeList;
 use woad_identity::token::GrantId;
 use woad_identity::user::CertificateIdentity;
 use woad_identity::voms;
+use woad_sources::freshen;
 
 use super::TokenRequest;
 use super::error::TokenError;
@@ -67,6 +69,7 @@ pub(super) async fn grant(
         },
     };
     let randoms = [services.random()?, services.random()?];
+    freshen(services, (&call.context, &call.realm), Presented::Certificate(&certificate)).await?;
     let done = take(
         services,
         call,

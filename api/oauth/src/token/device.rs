@@ -5,6 +5,8 @@ use raft_store_core::{Freshness, StoreError};
 use woad_http::{ClientCall, Services};
 use woad_identity::client::GrantType;
 use woad_identity::device::{self, PollError, PresentedDeviceCode};
+use woad_identity::presented::Presented;
+use woad_sources::{Fault, NotFresh, freshen};
 
 use super::TokenRequest;
 use super::error::TokenError;
@@ -27,6 +29,10 @@ pub(super) async fn grant(
         seed: &seed,
     };
     let randoms = [services.random()?, services.random()?];
+    match freshen(services, (&call.context, &call.realm), Presented::DeviceCode(code)).await {
+        Err(NotFresh::Fault(Fault::Store(error))) => return Err(unanswered(services, call, code, error).await),
+        result => result?,
+    }
     let done = take(
         services,
         call,

@@ -1,11 +1,17 @@
 //! Leaving a group.
 
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
 use axum::response::Response;
-use woad_enrolment::group_request;
+use raft_store_core::TxDecision;
+use woad_authorisation::policy::MembershipPolicies;
+use woad_enrolment::group_request::{self, LeaveGroupError};
 use woad_frame::menu::Place;
 use woad_frame::outcome::Outcome;
 use woad_frame::question::Question;
 use woad_frame::visitor::Visitor;
+use woad_http::Unavailable;
 use woad_http::page::PageFault;
 use woad_identity::GroupId;
 use woad_identity::access::Right;
@@ -13,6 +19,20 @@ use woad_identity::access::Right;
 use crate::error::PageError;
 use crate::html::plain;
 use crate::page;
+
+/// Lets one request at a time parse policies, which can take seconds and which any user can trigger.
+#[derive(Default)]
+struct ParserLock(Arc<tokio::sync::Mutex<()>>);
+
+async fn groups_free_of_cedar_denials(visitor: &Visitor) -> Result<BTreeSet<GroupId>, PageError> {
+    let lock = Arc::clone(&visitor.visit.services.memory::<ParserLock>().0).lock_owned().await;
+    let policies = visitor.read(|view| MembershipPolicies::read(view, visitor.realm(), visitor.id())).await?;
+    let parsed = tokio::task::spawn_blocking(move || {
+        let _lock = lock;
+        policies.groups_free_of_denials()
+    });
+    parsed.await.map_err(|_| visitor.visit.unavailable(Unavailable::NOT_NOW))
+}
 
 /// Asks first: to come back, they need somebody who lets them in.
 pub(super) async fn leave(visitor: &Visitor, id: &str) -> Result<Response, PageError> {
@@ -25,7 +45,21 @@ pub(super) async fn leave(visitor: &Visitor, id: &str) -> Result<Response, PageE
     let below =
         groups.iter().filter(|other| other.full_name.strip_prefix(name).is_some_and(|rest| rest.starts_with('/')));
     let below = below.count();
-    if !visitor.is_sure(&format!("{id} {below}")) {
+    let is_confirmed = visitor.is_sure(&format!("{id} {below}"));
+    let free = groups_free_of_cedar_denials(visitor).await?;
+    let left = visitor.transact(|tx| {
+        let decision = group_request::leave(tx, visitor.realm(), id, &free, &visitor.caller)?;
+        // Before the confirmation this is a dry run, so that nobody confirms what they cannot do.
+        Ok(if is_confirmed { decision } else { TxDecision::NoWrite(decision.into_inner()) })
+    });
+    if let Err(error) = left.await? {
+        let message = match error {
+            LeaveGroupError::Mandatory(group) => lang.with("groups-leave-mandatory", "group", group),
+            LeaveGroupError::FromSource => lang.with("groups-leave-from-source", "group", name),
+        };
+        return visitor.tell("/account/groups", Outcome::bad(message)).await;
+    }
+    if !is_confirmed {
         let more = (below > 0).then(|| lang.with("groups-leave-below", "count", below));
         let question = Question {
             title: lang.with("groups-leave-title", "group", name),
@@ -39,7 +73,5 @@ pub(super) async fn leave(visitor: &Visitor, id: &str) -> Result<Response, PageE
         };
         return visitor.ask(Place::OwnGroups, question).await;
     }
-    // It may have been deleted meanwhile, which comes to the same.
-    let _left = visitor.transact(|tx| group_request::leave(tx, visitor.realm(), id, &visitor.caller)).await?;
     visitor.tell("/account/groups", Outcome::good(lang.with("groups-left", "group", name))).await
 }

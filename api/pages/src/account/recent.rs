@@ -1,12 +1,11 @@
 //! What opens an account for good needs more than a browser that was left open: its owner has signed in a short time ago.
 
-use axum::response::Response;
 use raft_store_core::Read as _;
 use woad_frame::visitor::Visitor;
 use woad_identity::session::RECENT_MS;
 
+use crate::come_back;
 use crate::error::PageError;
-use crate::{come_back, language, page};
 
 /// Whoever signed in longer ago does so again, and comes back. While they fill in the page they get as much time again.
 pub(super) async fn or_again(visitor: &Visitor) -> Result<(), PageError> {
@@ -15,10 +14,5 @@ pub(super) async fn or_again(visitor: &Visitor) -> Result<(), PageError> {
     if now.0.saturating_sub(visitor.session.auth_time_ms()) <= times * RECENT_MS {
         return Ok(());
     }
-    let text = come_back::continuation(&visitor.visit, &language::address(&visitor.visit.call)).await?;
-    Err(PageError::instead(again(&text)))
-}
-
-fn again(continuation: &str) -> Response {
-    page::see_other(&format!("/login?done=again&continue={continuation}"))
+    Err(PageError::instead(come_back::reauthenticate(&visitor.visit).await?))
 }

@@ -10,6 +10,7 @@ use woad_http::page::PageCall;
 use woad_identity::text::trimmed;
 use woad_identity::user::{self, LinkError, NewSshKey, Provenance, PublicKey, SshKeyFault, limits};
 
+use super::recent;
 use crate::error::PageError;
 use crate::faults::Faults;
 use crate::html::plain;
@@ -60,6 +61,7 @@ async fn draw(visitor: &Visitor, faults: Faults) -> Result<Response, PageError> 
 /// `GET /account/ssh-keys`.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
     let visitor = Visitor::opening(services, call).await?;
+    recent::or_again(&visitor).await?;
     draw(&visitor, Faults::none()).await
 }
 
@@ -90,6 +92,7 @@ pub(crate) async fn add(services: Services, call: PageCall) -> Result<Response, 
     if visitor.only_shows() {
         return draw(&visitor, Faults::none()).await;
     }
+    recent::or_again(&visitor).await?;
     let (lang, id, by) = (visitor.lang(), visitor.id(), Provenance::Themselves);
     let added = match read(&visitor) {
         Ok(new) => {

@@ -5,9 +5,11 @@ use http::StatusCode;
 use raft_store_core::{Freshness, TxDecision};
 use woad_http::page::{OwnFormCall, PageCall, PageFault};
 use woad_http::{REFUSED_SIGN_IN, Services, cookie};
+use woad_identity::obstacle::Obstacle;
+use woad_identity::presented::Presented;
 use woad_identity::refusal::RefusalKind;
 use woad_identity::session::Amr;
-use woad_identity::signin::Progress;
+use woad_identity::signin::{CertificateRefused, Progress};
 use woad_identity::user::CertificateIdentity;
 use woad_identity::{realm, signin};
 
@@ -15,11 +17,24 @@ use super::entrance::{Place, arrive};
 use super::presented::{Refusal, presented};
 use super::{Words, draw};
 use crate::error::PageError;
+use crate::identity_source::confirm_user;
 use crate::pending::Onwards;
 use crate::visit::Visit;
 use crate::{language, login};
 
 type Found = Result<CertificateIdentity, (StatusCode, Refusal)>;
+
+/// The connection's certificate, unless its user's identity source no longer lists them.
+async fn confirmed_certificate(visit: &Visit) -> Result<Found, PageError> {
+    let found = presented(visit)?;
+    if let Ok(certificate) = &found
+        && !confirm_user(visit, Presented::Certificate(certificate)).await?
+    {
+        let reason = CertificateRefused::Stopped(Obstacle::Unconfirmed);
+        return Ok(Err((StatusCode::FORBIDDEN, Refusal::of_sign_in(visit.lang, reason, certificate))));
+    }
+    Ok(found)
+}
 
 /// `GET /login/certificate`: shows whom the certificate would sign in.
 pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -32,7 +47,7 @@ pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response,
         Err(elsewhere) => return Ok(elsewhere),
     };
     let onwards = onwards(&mut visit, |call| call.query.get("continue")).await?;
-    let (found, user_name) = match presented(&visit)? {
+    let (found, user_name) = match confirmed_certificate(&visit).await? {
         Ok(certificate) => {
             let realm = &visit.call.realm.key;
             let owner = visit
@@ -59,7 +74,7 @@ pub(crate) async fn submit(services: Services, OwnFormCall(call): OwnFormCall) -
         Err(elsewhere) => return Ok(elsewhere),
     };
     let onwards = onwards(&mut visit, |call| call.form.get("continue")).await?;
-    let certificate = match presented(&visit)? {
+    let certificate = match confirmed_certificate(&visit).await? {
         Ok(certificate) => certificate,
         refused => return answer(&visit, &place, onwards.as_ref(), refused, "").await,
     };

@@ -34,6 +34,7 @@ struct AskTemplate {
     came: Safe<String>,
     warnings: Vec<Safe<String>>,
     client: ClientWords,
+    audiences: Option<Safe<String>>,
     other: SomebodyElse,
 }
 
@@ -86,9 +87,10 @@ async fn ask(
     let realm = &visit.call.realm;
     let read = visit.view(Freshness::Local, |view| {
         let own = OwnWords::of(view, &realm.key)?;
-        Ok((visit.shell(view)?, ClientWords::new(lang, &own, &realm.row, &ask.client, &ask.scopes)?))
+        let audiences = client_words::audiences(view, &realm.key, lang, &ask.audiences)?;
+        Ok((visit.shell(view)?, audiences, ClientWords::new(lang, &own, &realm.row, &ask.client, &ask.scopes)?))
     });
-    let (shell, client) = read.await?;
+    let (shell, audiences, client) = read.await?;
     let template = AskTemplate {
         csrf: visit.bind().await?.proof,
         code: code.to_string(),
@@ -97,6 +99,7 @@ async fn ask(
         came: came(visit, ask, now),
         warnings: client_words::warning(lang, &ask.client, &shell.organisation).into_iter().collect(),
         client,
+        audiences,
         other: somebody_else(visit, session, &code.to_string()).await?,
         shell,
     };

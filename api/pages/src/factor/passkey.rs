@@ -9,13 +9,16 @@ use woad_http::metrics::SignInOutcome;
 use woad_http::page::{PageCall, PageFault};
 use woad_http::{REFUSED_SIGN_IN, Services, cookie};
 use woad_identity::factor::{self, RelyingParty};
+use woad_identity::obstacle::Obstacle;
 use woad_identity::opaque::OpaqueToken;
+use woad_identity::presented::Presented;
 use woad_identity::refusal::RefusalKind;
 use woad_identity::signin::{self, PasskeyRefused, Progress};
 
 use super::passkey_form::{self, Ceremony, Passkeys};
 use super::waiting::realm_of;
 use crate::error::PageError;
+use crate::identity_source::confirm_user;
 use crate::pending::Onwards;
 use crate::shell::Shell;
 use crate::visit::Visit;
@@ -113,11 +116,13 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let assertion = passkey_form::assertion(&visit.call.form);
     let (token, new) = login::new_session(&visit, Vec::new(), onwards.map(Onwards::text))?;
     let (caller, device) = (visit.call.caller(None), visit.call.cookie(cookie::DEVICE));
-    let done = visit.transact(|tx| {
+    let sign_in = visit.transact(|tx| {
         let realm = realm_of(&visit, tx)?;
         signin::with_passkey(tx, &realm, (&assertion, &browser), &new, device, &caller)
     });
-    match done.await? {
+    let is_listed = confirm_user(&visit, Presented::Passkey(&assertion)).await?;
+    let outcome = if is_listed { sign_in.await? } else { Err(PasskeyRefused::Stopped(Obstacle::Unconfirmed)) };
+    match outcome {
         Ok(progress) => {
             visit.services.metrics.sign_in(match progress {
                 Progress::SignedIn(_) => SignInOutcome::SignedIn,

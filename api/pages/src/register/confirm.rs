@@ -7,8 +7,10 @@ use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{Freshness, Stored, TxDecision};
 use woad_enrolment::registration::{self, MergeError};
+use woad_frame::come_back;
 use woad_http::Services;
 use woad_http::page::{PageCall, PageFault};
+use woad_identity::access;
 use woad_identity::opaque::TokenHash;
 use woad_identity::registration::{RegistrationRequests, RequestStatus};
 use woad_identity::{link, realm};
@@ -77,6 +79,11 @@ pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Respons
 async fn merge(visit: &Visit, token: &TokenHash, found: &Found) -> Result<Response, PageError> {
     let session = visit.view(Freshness::Linearizable, |view| visit.session(view)).await?;
     let caller = visit.call.caller(session.as_ref());
+    // The account gains an email address and perhaps a certificate, either of which opens it.
+    let is_recent = visit.view(Freshness::Local, |view| access::has_recent_login(view, &visit.call.realm.key, &caller));
+    if session.is_some() && !is_recent.await? {
+        return come_back::reauthenticate(visit).await;
+    }
     let merged = visit.transact(|tx| {
         let Some(realm) = realm::get(tx, &visit.call.realm.key)? else { return Ok(TxDecision::NoWrite(None)) };
         Ok(registration::merge(tx, &realm, token, &caller)?.map(|done| Some(done.map(drop))))

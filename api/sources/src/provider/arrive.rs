@@ -3,6 +3,7 @@
 use raft_store_core::{Freshness, Read as _, View};
 use woad_directory::provider::{self, Answered, Arrival, Departure, Reception, TokenFault, Vouched, WrongAnswer};
 use woad_directory::{Claims, NotAdmitted, Outcome, Said};
+use woad_identity::presented::Presented;
 use woad_identity::realm::Realm;
 
 use crate::fault::Fault;
@@ -32,6 +33,9 @@ pub enum NotWelcome {
     /// They don't meet the manager's rule of who may come in.
     #[error("the rule of who may come in is not met")]
     Rule,
+    /// Their directory or endpoint does not list them.
+    #[error("the user's directory or endpoint does not list them")]
+    NotListed,
     /// Their identifiers at an institute are those of different people.
     #[error("the identifiers lead to different people: the audit log names the accounts")]
     Ambiguous,
@@ -65,8 +69,13 @@ pub(crate) async fn receive(
     };
     let look = |view: &View<'_>| provider::reception(view, realm, source, (&person, account));
     let mut reception = if links { Reception::Stranger } else { asker.view(Freshness::Linearizable, look).await? };
+    if reception == Reception::Linked && !asker.confirm_user(&source.realm, Presented::LinkedAccount(account)).await? {
+        return Err(NotWelcome::NotListed);
+    }
     if reception == Reception::Taken {
-        remote.complete(&mut person).await?;
+        if !remote.complete(&mut person).await? {
+            return Err(NotWelcome::NotListed);
+        }
         if let Outcome::LeftOut(why) = asker.write(source, (&person, Some(account)), true, read_ms).await?.outcome {
             tracing::info!(realm = %source.realm, manager = %source.id, reason = %why, "no account is made at a first sign-in");
             reception = Reception::Stranger;

@@ -72,7 +72,11 @@ fn patch(wanted: &Fields, old: Option<&Item>, metadata: Option<&Secret>) -> Resu
         all.entry(name).or_insert_with(|| zero(value));
     }
     all.retain(|name, value| name != DISABLED && stored.get(name) != Some(value));
-    Ok(ClientPatch { saml_metadata: metadata.map(|text| text.0.to_string()), ..parsed(&all)? })
+    Ok(ClientPatch {
+        saml_metadata: metadata.map(|text| text.0.to_string()),
+        allows_forward_references: true,
+        ..parsed(&all)?
+    })
 }
 
 pub(super) fn write(
@@ -90,7 +94,13 @@ pub(super) fn write(
     let secret = secrets.get(SECRET).map(|text| ClientSecret::chosen(&text.0).ok_or_else(unfit)).transpose()?;
     let disabled =
         wanted.get(DISABLED).map_or(Some(false), Value::as_bool).ok_or_else(|| bad("disabled: true or false"))?;
-    let fields = patch(wanted, old, secrets.get(METADATA))?;
+    let mut fields = patch(wanted, old, secrets.get(METADATA))?;
+    // Files of release 0.3 lack this field, and applying one must not take roles out of a client's tokens.
+    if !wanted.contains_key("role_audiences")
+        && asking.see(tx)?.client(&id)?.is_some_and(|client| client.row.has_legacy_role_access())
+    {
+        fields.role_audiences = None;
+    }
     crate::clients::check_redirects(&fields)?;
     let application = |tx: &Tx<'_>| {
         Outcome::Ok(asking.see(tx)?.client(&id)?.and_then(|one| one.row.saml).map(|saml| saml.application))

@@ -6,6 +6,7 @@ use serde_json::json;
 use super::kinds::{AuthMethod, IdTokenAlg};
 use super::patch::{ClientPatch, InvalidClient};
 use super::record::{Client, Clients};
+use super::role_audiences;
 use super::secret::{self, ClientSecret};
 use crate::access::{self, Caller, Right, Whose};
 use crate::domain_error::{Class, Refusal};
@@ -80,7 +81,7 @@ pub fn create(
     };
     let row = &created.client;
     access::at_least(tx, &realm.key, caller, Whose::Client(row))?;
-    access::may_add_grants(tx, &realm.key, caller, None, row)?;
+    access::may_extend_client(tx, &realm.key, caller, None, row)?;
     let changes = json!({"name": row.client_name, "scope": row.scope, "grant_types": new.fields.grant_types});
     allowed.record(tx, "client.create", new.id.as_str(), changes)?;
     Ok(TxDecision::Commit(Ok(created)))
@@ -108,9 +109,13 @@ pub(super) fn make(
         dynamically_registered: new.dynamically_registered,
         created_ms: now,
         active: true,
+        has_role_audiences: tx.level() >= role_audiences::SINCE,
         ..Client::default()
     };
     if let Err(invalid) = new.fields.apply(&mut row, &realm.row, tx.level())? {
+        return Ok(Err(invalid.into()));
+    }
+    if let Err(invalid) = role_audiences::validate(tx, &realm.key, &new.fields)? {
         return Ok(Err(invalid.into()));
     }
     if let Err(invalid) = super::saml::follow(tx, (&realm.key, &new.id), [None, Some(&row)])? {

@@ -7,7 +7,7 @@ use super::object::object;
 use super::patch::{ClientPatch, InvalidClient};
 use super::record::{Client, ClientNotBefore, Clients};
 use super::secret::{self, ClientSecret};
-use super::{put, registration};
+use super::{put, registration, role_audiences};
 use crate::access::{self, Caller, Whose};
 use crate::app_role::RoleCatalogues;
 use crate::domain_error::{Class, Refusal};
@@ -93,7 +93,10 @@ pub fn update(
         return Ok(TxDecision::NoWrite(Ok(row)));
     }
     access::at_least(tx, &realm.key, caller, Whose::Client(&row))?;
-    access::may_add_grants(tx, &realm.key, caller, Some(&stored.row), &row)?;
+    access::may_extend_client(tx, &realm.key, caller, Some(&stored.row), &row)?;
+    if let Err(invalid) = role_audiences::validate(tx, &realm.key, patch)? {
+        return refuse(NoSuchClientOr::Other(invalid));
+    }
     registration::record_administrator_update(tx, &realm.row, &stored, patch, &mut row)?;
     if patch.saml_metadata.is_some() {
         // Not for owners: assertions for another application's entity id would open that one.
@@ -205,6 +208,7 @@ pub(crate) fn drop_client(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId) -> Re
     registration::forget(tx, realm, id)?;
     // A later client of this id must inherit neither roles nor policies.
     policy_set::forget(tx, realm, id)?;
+    role_audiences::remove_from_all(tx, realm, id)?;
     if tx.level() >= RoleCatalogues::SINCE {
         tx.delete::<RoleCatalogues>(&(realm.clone(), id.to_string()))?;
     }

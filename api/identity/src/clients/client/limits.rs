@@ -2,6 +2,7 @@
 //! if it is something else.
 
 use super::uris;
+use crate::ids::ClientId;
 use crate::realm::{HostName, Realm};
 use crate::text;
 
@@ -51,6 +52,10 @@ pub(super) fn redirects(all: &[String], _: &Realm) -> Verdict {
 pub(super) fn lockable(fields: &[String], _: &Realm) -> Verdict {
     let are_known = fields.iter().all(|field| super::locks::is_lockable(field));
     must(fields.len() <= MAX_LIST && are_known, "names of fields that owners can set, such as scope or redirect_uris")
+}
+
+pub(super) fn client_ids(ids: &[String], _: &Realm) -> Verdict {
+    must(ids.len() <= MAX_LIST && ids.iter().all(|id| ClientId::parse(id).is_ok()), "at most 100 client ids, or *")
 }
 
 /// A lifetime up to what the realm, or everybody, allows.

@@ -76,6 +76,8 @@ pub struct ClientObject {
     pub owner_scope: String,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub locked_fields: Vec<String>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub role_audiences: Vec<String>,
     pub introspect_own_audience_only: bool,
     pub rfc9068_access_tokens: bool,
     pub approved_for_everybody: bool,
@@ -210,6 +212,7 @@ pub fn object(id: &ClientId, row: &Client) -> Result<ClientObject, Abort> {
         up_scoping_enabled: row.up_scoping_enabled,
         post_logout_redirect_uris: row.post_logout_redirect_uris.clone(),
         owner_scope: row.owner_scope.clone(),
+        role_audiences: row.effective_role_audiences(),
         locked_fields: row.locked_fields.clone(),
         introspect_own_audience_only: row.introspect_own_audience_only,
         rfc9068_access_tokens: row.rfc9068_access_tokens,

@@ -5,9 +5,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::kinds::{AuthMethod, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType};
-use super::limits::{MAX_LIST, any, at_most, description, lockable, page, redirects, sector, server};
+use super::limits::{MAX_LIST, any, at_most, client_ids, description, lockable, page, redirects, sector, server};
 use super::record::Client;
-use super::{key_set, secret, uris};
+use super::{key_set, role_audiences, secret, uris};
 use crate::domain_error::{Class, Refusal};
 use crate::json::given;
 use crate::realm::Realm;
@@ -117,6 +117,9 @@ macro_rules! declare {
             pub saml_attributes: Option<Vec<String>>,
             #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
             pub saml_encrypt: Option<bool>,
+            /// Whether `role_audiences` may list clients that don't exist yet, as in a file that creates them later.
+            #[serde(skip)]
+            pub allows_forward_references: bool,
             $(
                 $(#[doc = $help])+
                 #[serde(deserialize_with = "given")]
@@ -177,6 +180,7 @@ impl ClientPatch {
             .set_kinds(row)
             .and_then(|()| self.set_saml(row, level))
             .and_then(|()| self.set_scope(row, realm))
+            .and_then(|()| self.end_legacy_role_access(row, level))
             .and_then(|()| check(row, realm, level))
         {
             return Ok(Err(error));
@@ -241,6 +245,17 @@ impl ClientPatch {
                 (_, Some(method)) => method.stored(),
                 _ => return invalid("code_challenge_method", "unknown"),
             };
+        }
+        Ok(())
+    }
+
+    /// Puts a new list of role audiences into force. Sending back the list that a legacy client shows changes nothing.
+    fn end_legacy_role_access(&self, row: &mut Client, level: Level) -> Result<(), InvalidClient> {
+        match self.role_audiences.as_deref().filter(|_| row.has_legacy_role_access()) {
+            None => {}
+            Some([only]) if only == role_audiences::ANY => row.role_audiences.clear(),
+            Some(_) if level < role_audiences::SINCE => return invalid(role_audiences::FIELD, FINALISE_FIRST),
+            Some(_) => row.has_role_audiences = true,
         }
         Ok(())
     }

@@ -4,6 +4,7 @@ use raft_store_core::{Abort, Marker, MarkerId, Table, TableId, Timestamp};
 
 use super::home_page::ClientsWithHomePage;
 use super::kinds::{AssertionAlg, AuthMethod, CertificateName, GrantType, IdTokenAlg};
+use super::role_audiences::{ClientsByRoleAudience, ClientsWithRoleAudience};
 use super::saml::SamlSettings;
 use crate::ids::{ClientId, RealmId};
 use crate::keys::SigningAlg;
@@ -147,6 +148,9 @@ macro_rules! declare {
             /// SHA-256 of the registration access token that the present one replaced.
             #[prost(bytes = "vec", tag = "60")]
             pub previous_registration_token_hash: Vec<u8>,
+            /// False in records from before `role_audiences` existed: see [`Self::has_legacy_role_access`].
+            #[prost(bool, tag = "89")]
+            pub has_role_audiences: bool,
             $(
                 $(#[doc = $help])+
                 #[prost($kind $(, $repeated)?, tag = $tag)]
@@ -275,8 +279,8 @@ pub struct Clients;
 impl Table for Clients {
     type Key = (RealmId, ClientId);
     type Row = Client;
-    type Indexes = (ClientsWithHomePage,);
-    type Sets = ();
+    type Indexes = (ClientsWithHomePage, ClientsByRoleAudience);
+    type Sets = (ClientsWithRoleAudience,);
     const ID: TableId = tables::CLIENTS;
     const NAME: &'static str = "clients";
 }

@@ -31,7 +31,7 @@ pub fn approve(
     let mut is_noted = false;
     for redirect_uri in &stored.row.redirect_uris {
         if consent::may_be_remembered(&stored.row, redirect_uri)? {
-            consent::note(tx, realm, &Place { user, client, redirect_uri }, scopes, expires_ms, false)?;
+            consent::note(tx, realm, &Place { user, client, redirect_uri, audiences: &[] }, scopes, expires_ms, false)?;
             is_noted = true;
         }
     }

@@ -345,6 +345,20 @@ impl Below {
     }
 }
 
+/// The user's groups among `group` and those below it, including memberships that start later.
+///
+/// # Errors
+/// When storage fails.
+pub fn memberships_within(tx: &Tx<'_>, realm: &RealmId, user: UserId, group: GroupId) -> Result<Vec<GroupId>, Abort> {
+    let (mut groups, mut below) = (Vec::new(), Below::new(group));
+    for Stored { key: (.., id), .. } in memberships_of(tx, realm, user)? {
+        if id == group || below.has(tx, realm, id)? {
+            groups.push(id);
+        }
+    }
+    Ok(groups)
+}
+
 /// Removes a user from a group and from all groups below it; does nothing if the user is in none of them.
 ///
 /// # Errors
@@ -367,13 +381,9 @@ pub fn remove_member(
             return refuse(MemberError::Owned);
         }
     }
-    let (mut left, mut below) = (Vec::new(), Below::new(group));
-    for stored in memberships_of(tx, realm, user)? {
-        let id = stored.key.2;
-        if id == group || below.has(tx, realm, id)? {
-            tx.delete::<Memberships>(&stored.key)?;
-            left.push(id);
-        }
+    let left = memberships_within(tx, realm, user, group)?;
+    for id in &left {
+        tx.delete::<Memberships>(&(realm.clone(), user, *id))?;
     }
     if left.is_empty() {
         return Ok(TxDecision::NoWrite(Ok(())));

@@ -9,7 +9,7 @@ mod join_default;
 pub(crate) mod lookup;
 mod manager;
 pub(crate) mod manages;
-mod member;
+pub(crate) mod member;
 mod name;
 mod parts;
 mod purge;

@@ -51,9 +51,12 @@ pub fn checker_of(read: &impl Read, person: &Stored<Users>) -> Result<Option<Man
     Ok(get(read, &person.key.0, &id)?.is_some_and(|manager| manager.row.checks_passwords).then_some(id))
 }
 
-/// Whether a person's provider has not vouched for them for longer than its word counts, or is gone.
+/// Whether a user's identity source is deleted, no longer lists them, or last authenticated them too long ago.
 pub(crate) fn is_unconfirmed(read: &impl Read, person: &Stored<Users>) -> Result<bool, Abort> {
     let (Some(managed), Some(id)) = (&person.row.managed, person.row.manager()?) else { return Ok(false) };
+    if managed.missing {
+        return Ok(true);
+    }
     Ok(match get(read, &person.key.0, &id)?.map(|manager| manager.row.vouches_for_ms) {
         None => true,
         Some(0) => false,

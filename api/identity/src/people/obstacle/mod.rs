@@ -52,7 +52,7 @@ listed! {
         Suspended "suspended",
         /// Their account's end time has passed, and the realm grants them no grace.
         Ended "ended",
-        /// Their [identity manager](crate::idm) vouched for them too long ago: they have to sign in there again.
+        /// Their [identity source](crate::idm) no longer lists them, or last authenticated them too long ago.
         Unconfirmed "unconfirmed",
         /// They have a [second factor](crate::factor), and have not shown it.
         FactorNotShown "factor-not-shown",

@@ -153,7 +153,7 @@ shown! {
         modified_ms, status_changed_ms, enterprise, roles, entitlements, assurance, website, gender, birthdate,
         managed = managed.as_deref().map_or(Value::Null, Shown::shown),
     }
-    Managed { manager, external_id, login, fields, groups, suspended, vouched_ms, - provisioned suspended_here read_ms }
+    Managed { manager, external_id, login, fields, groups, suspended, missing, vouched_ms, - provisioned suspended_here read_ms }
     Name { given, family, middle, prefix, suffix, formatted, }
     Email { value, kind, display, primary, verified, provenance = source(*provenance), }
     Phone { value, kind, display, primary, }
@@ -189,7 +189,7 @@ shown! {
         - user born_revision audience_open service sid
     }
     Consent { approvals, exchange, }
-    Approval { redirect_uri, scope, expires_ms, given_ms, for_everybody, }
+    Approval { redirect_uri, scope, expires_ms, given_ms, for_everybody, audiences, }
     Exchange { scope, since_ms, until_ms, - born_revision }
     ScopePolicy {
         description, attribute_name, attribute_value, scopes, all_scopes, block_parents, created_ms, modified_ms,

@@ -97,6 +97,7 @@ pub(crate) fn whole_user() -> User {
         gender: "female".into(),
         birthdate: "1852-05-04".into(),
         managed: Some(Box::new(super::Managed {
+            missing: false,
             manager: "staff".into(),
             external_id: "e-1".into(),
             login: "al".into(),

@@ -10,6 +10,7 @@ pub(super) const MEMBER: u8 = 7;
 
 /// Whose a person is, and what has come from there.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
+#[expect(clippy::struct_excessive_bools, reason = "independent fields of a stored record")]
 pub struct Managed {
     /// The identity manager.
     #[prost(string, tag = "1")]
@@ -41,6 +42,9 @@ pub struct Managed {
     /// When what it said was read that last changed something, cluster time in ms. What was read before is out of date.
     #[prost(uint64, tag = "10")]
     pub read_ms: u64,
+    /// Whether the last lookup at the identity source did not find the user.
+    #[prost(bool, tag = "11")]
+    pub missing: bool,
 }
 
 impl Managed {

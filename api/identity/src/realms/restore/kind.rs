@@ -199,6 +199,9 @@ const EVENTS: &[(&str, Effect)] = &[
     ("idm.create", Harmless),
     ("idm.delete", Listed),
     ("idm.groups_missing", Harmless),
+    // The source is queried again before the user gets anything new.
+    ("idm.user_missing", Harmless),
+    ("idm.user_found", Harmless),
     ("idm.ambiguous", Harmless),
     ("idm.remove_key", Harmless),
     ("idm.sync", Listed),

@@ -95,6 +95,8 @@ pub(crate) fn client(Stored { row: old, .. }: Stored<Clients>, number: u64) -> R
         scope: scopes(old.scope),
         owner_scope: scopes(old.owner_scope),
         locked_fields: old.locked_fields,
+        role_audiences: old.role_audiences,
+        has_role_audiences: old.has_role_audiences,
         access_token_validity_seconds: old.access_token_validity_seconds,
         refresh_token_validity_seconds: old.refresh_token_validity_seconds,
         id_token_validity_seconds: old.id_token_validity_seconds,

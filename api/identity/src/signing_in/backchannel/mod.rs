@@ -6,6 +6,7 @@
 //! the [outbox](crate::outbox), and each attempt to deliver one signs a fresh [`token`].
 
 mod record;
+mod sid;
 mod tell;
 mod token;
 
@@ -13,6 +14,7 @@ mod token;
 mod tests;
 
 pub use record::{LogoutsDue, Participant, Participants, SessionClients};
+pub use sid::client_sid;
 pub use tell::{due, tell};
 pub use token::token;
 

@@ -14,7 +14,7 @@ const MAX_ENTRIES: usize = 200;
 /// A client that a session signed in to.
 #[derive(Clone, PartialEq, Eq, prost::Message)]
 pub struct Participant {
-    /// The session, as the client's ID tokens name it.
+    /// The session's own `sid`.
     #[prost(string, tag = "1")]
     pub sid: String,
     /// The client.
@@ -29,6 +29,16 @@ pub struct Participant {
     /// What a SAML application was told that the person is called.
     #[prost(message, optional, tag = "5")]
     pub name_id: Option<NameId>,
+    /// The `sid` that the client received; empty: the session's own.
+    #[prost(string, tag = "6")]
+    pub pairwise_sid: String,
+}
+
+impl Participant {
+    /// The `sid` by which the client knows the session.
+    pub(crate) fn client_sid(&self) -> &str {
+        if self.pairwise_sid.is_empty() { &self.sid } else { &self.pairwise_sid }
+    }
 }
 
 /// Those of one person, the oldest first.
@@ -95,7 +105,7 @@ pub(crate) fn put(tx: &mut Tx<'_>, at: &(RealmId, UserId), all: Vec<Participant>
 pub(crate) fn note(
     tx: &mut Tx<'_>,
     at: &(RealmId, UserId),
-    sid: &str,
+    (sid, client_sid): (&str, &str),
     client: &ClientId,
     name_id: Option<NameId>,
 ) -> Result<(), Abort> {
@@ -104,7 +114,15 @@ pub(crate) fn note(
     let name_id = name_id.or_else(|| all.get(before?)?.name_id.clone());
     all.retain(|one| one.sid != sid || one.client != client.as_str());
     let until_ms = tx.now().plus_ms(KEPT_MS).0;
-    all.push(Participant { sid: sid.to_owned(), client: client.to_string(), until_ms, ended: false, name_id });
+    let pairwise_sid = if client_sid == sid { String::new() } else { client_sid.to_owned() };
+    all.push(Participant {
+        sid: sid.to_owned(),
+        client: client.to_string(),
+        until_ms,
+        ended: false,
+        name_id,
+        pairwise_sid,
+    });
     let surplus = all.len().saturating_sub(MAX_ENTRIES);
     put(tx, at, all.split_off(surplus))
 }

@@ -39,9 +39,9 @@ pub fn tell(tx: &mut Tx<'_>, at: &(RealmId, UserId), mut random: [u8; 10]) -> Re
         let url = client::get(tx, &at.0, &id)?.map(|client| client.row.backchannel_logout_uri).unwrap_or_default();
         let content = Content::Logout(Logout {
             url,
+            sid: one.client_sid().to_owned(),
             client: one.client,
             user: at.1.to_string(),
-            sid: one.sid,
             name_id: one.name_id,
         });
         let valid_until = Some(tx.now().plus_ms(TRIED_MS));

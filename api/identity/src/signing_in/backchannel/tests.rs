@@ -2,6 +2,7 @@
 
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
+use raft_store_core::Level;
 use serde_json::{Value, json};
 
 use super::*;
@@ -149,4 +150,26 @@ fn ir11_jw09_each_attempt_has_a_short_token_of_its_own_that_is_no_other_token() 
 
     flow.patch("web", &ClientPatch { backchannel_logout_uri: Some(String::new()), ..ClientPatch::default() });
     assert_eq!(attempt(3), None);
+}
+
+#[test]
+fn each_sector_has_its_own_sid_and_a_client_keeps_the_one_from_before_the_upgrade() {
+    for level in [Level::PEOPLE, Level::RELEASE_0_4] {
+        let flow = flow();
+        for client in ["web", "other"] {
+            flow.patch(
+                client,
+                &ClientPatch { pairwise_sector: Some(format!("{client}.example")), ..ClientPatch::default() },
+            );
+        }
+        flow.world.store.set_level(level);
+        let first = sid(&flow);
+        flow.code(&WEB.replace("client_id=web", "client_id=other"));
+        flow.world.store.set_level(Level::RELEASE_0_4);
+        assert_eq!(sid(&flow), first);
+        sign_out(&flow);
+        let sent = messages(&flow);
+        assert_eq!(sent[1].sid, first);
+        assert_eq!(sent[0].sid == first, level == Level::PEOPLE);
+    }
 }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read as _, Sealed, Stored, Tx};
+use raft_store_core::{Abort, Read, Sealed, Stored, Tx};
 use serde_json::json;
 use subtle::ConstantTimeEq as _;
 use unicode_normalization::UnicodeNormalization as _;
@@ -174,6 +174,20 @@ pub(crate) fn check_passkey(
     passkey.used_ms = tx.now().0;
     accepted(tx, &realm.key, user, factors)?;
     Ok(Ok(if answered.verified { vec![Amr::Passkey, Amr::UserVerified] } else { vec![Amr::Passkey] }))
+}
+
+/// The user whose passkey signed an assertion. The challenge is not checked, so this is no authentication.
+pub(crate) fn signer_of(
+    read: &impl Read,
+    realm: &Stored<Realms>,
+    assertion: &Assertion,
+) -> Result<Option<UserId>, Abort> {
+    let (Some(user), Some(party)) = (assertion.person(), RelyingParty::of(&realm.row)) else { return Ok(None) };
+    let passkeys = get(read, &realm.key, user)?.passkeys;
+    Ok(passkeys
+        .iter()
+        .any(|passkey| passkey.id == assertion.id && assertion.check(&party, passkey).is_ok())
+        .then_some(user))
 }
 
 /// Writes the factors of somebody who has shown one of them.

@@ -30,6 +30,7 @@ pub(crate) mod testing;
 
 pub use add::{MAX_LABEL, MAX_PASSKEYS, NewPasskey, NotAdded};
 pub use challenge::{UsedChallenge, UsedChallenges, challenge};
+pub(crate) use check::signer_of;
 pub use check::{MAX_FAILURES, NotProved};
 pub use cose::ALGORITHMS;
 pub use former::FormerFactors;

@@ -63,6 +63,7 @@ struct Own<'a> {
     factors: Factors,
     /// `None`: they show a token.
     session: Option<LiveSession>,
+    has_recent_login: bool,
 }
 
 impl<'a> Own<'a> {
@@ -71,7 +72,13 @@ impl<'a> Own<'a> {
         let allowed = access::may(read, &realm.key, caller, Right::ActFor(id))?;
         let person = user::get(read, &realm.key, id)?.ok_or_else(|| Abort::denied(Denied::Ended))?;
         let session = caller.browser().map(|hash| session::live(read, &realm.key, hash)).transpose()?;
-        Ok(Self { allowed, person, factors: get(read, &realm.key, id)?, session: session.and_then(Result::ok) })
+        Ok(Self {
+            allowed,
+            person,
+            factors: get(read, &realm.key, id)?,
+            session: session.and_then(Result::ok),
+            has_recent_login: access::has_recent_login(read, &realm.key, caller)?,
+        })
     }
 
     /// Whether they showed a second factor in this browser a short time ago.
@@ -86,7 +93,7 @@ impl<'a> Own<'a> {
             (!are_available(read), NotChanged::TooEarly),
             (self.factors.app.is_some(), NotChanged::HasApp),
             (!self.factors.is_empty() || takes_mail, NotChanged::OnlyInBrowser),
-            (self.session.as_ref().is_some_and(|session| !session.is_recent(read.now())), NotChanged::SignInAgain),
+            (!self.has_recent_login, NotChanged::SignInAgain),
         ];
         Ok(reasons.into_iter().find_map(|(holds, reason)| holds.then_some(reason)))
     }

@@ -3,10 +3,11 @@
 use raft_store_core::{Abort, Read, Stored};
 
 use super::record::get;
+use crate::access;
 use crate::group::Memberships;
 use crate::ids::RealmId;
 use crate::realm::{Realm, SecondFactorFor};
-use crate::role::{self, Role};
+use crate::role::Role;
 use crate::user::{self, Users};
 
 /// Whether the realm requires a second factor of this person. `realm` is the person's.
@@ -15,12 +16,12 @@ use crate::user::{self, Users};
 /// When storage fails.
 pub fn is_required(read: &impl Read, realm: &Realm, person: &Stored<Users>) -> Result<bool, Abort> {
     let (id, user) = &person.key;
-    let roles = || role::of_person(read, id, person);
+    let roles = || access::privileges(read, person);
     let administers =
         |role| matches!(role, Role::Administrator | Role::PeopleAdministrator | Role::ClientAdministrator);
     let by_role = match realm.second_factor_for()? {
         SecondFactorFor::Nobody => false,
-        SecondFactorFor::Administrators => roles()?.iter().any(|held| administers(held.role)),
+        SecondFactorFor::Administrators => roles()?.into_iter().any(administers),
         SecondFactorFor::Roles => !roles()?.is_empty(),
         // A program has no telephone. With a role its account is worth as much as a person's.
         SecondFactorFor::Everybody => !person.row.service_account || !roles()?.is_empty(),

@@ -80,12 +80,17 @@ pub fn approve(
         give(tx, realm, &granted, approval, &allowed)?;
     } else if granted.ask.client.row.approved_for_everybody {
         let (user, client) = (granted.grant.user()?, &granted.ask.client.key.1);
-        let at = consent::Place { user, client, redirect_uri: &granted.target.registered };
+        let at = consent::Place { user, client, redirect_uri: &granted.target.registered, audiences: &[] };
         consent::note_unasked(tx, &realm.key, &at, &granted.ask.scopes)?;
     }
-    if !granted.grant.sid.is_empty() {
-        let person = (realm.key.clone(), granted.grant.user()?);
-        backchannel::note(tx, &person, &granted.grant.sid, &granted.ask.client.key.1, None)?;
+    if let Some(session) = arrival.session.filter(|_| !granted.grant.sid.is_empty()) {
+        backchannel::note(
+            tx,
+            &session.user().key,
+            (&session.sid(), &granted.grant.sid),
+            &granted.ask.client.key.1,
+            None,
+        )?;
     }
     let (request, now) = (arrival.request, tx.now());
     let code = OpaqueToken::from_random(&seed.code);
@@ -118,7 +123,8 @@ fn give(
 ) -> Result<(), Abort> {
     let (user, client) = (granted.grant.user()?, &granted.ask.client.key.1);
     let how = if granted.ask.may_be_remembered { approval.remember } else { Remember::No };
-    let at = consent::Place { user, client, redirect_uri: &granted.target.registered };
+    let at =
+        consent::Place { user, client, redirect_uri: &granted.target.registered, audiences: &granted.ask.audience };
     consent::remember(tx, &realm.key, &at, &granted.ask.scopes, how)?;
     registration::claim(tx, &granted.ask.client, user)?;
     let changes = json!({

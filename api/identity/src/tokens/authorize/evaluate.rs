@@ -15,7 +15,7 @@ use crate::realm::{Realm, Realms};
 use crate::scope::{ScopeList, offer};
 use crate::session::{Acr, LiveSession};
 use crate::token::{self, IssueRefused, Preview};
-use crate::{consent, factor};
+use crate::{access, backchannel, consent, factor};
 
 /// What comes next.
 #[derive(Clone, Debug)]
@@ -167,7 +167,7 @@ pub(super) fn evaluate_with(
             Evaluation::Login(Box::new(LoginAsk { client, hint, ui_locales: request.ui_locales().map(str::to_owned) }))
         });
     };
-    match check_level(read, &realm.row, &client.row, session, request)? {
+    match check_level(read, &realm.row, &client, session, request)? {
         Ok(()) => {}
         Err(AuthorizeError::SecondFactor) if !silent => return Ok(Evaluation::SecondFactor),
         Err(error) => return Ok(target.error(error)),
@@ -179,14 +179,15 @@ pub(super) fn evaluate_with(
         Err(error) => return Ok(target.error(error)),
     };
     let may_be_remembered = consent::may_be_remembered(&client.row, &target.registered)?;
-    let at = consent::Place { user, client: &client.key.1, redirect_uri: &target.registered };
+    let audience = request.audience();
+    let at =
+        consent::Place { user, client: &client.key.1, redirect_uri: &target.registered, audiences: audience.values() };
     // An approval for everybody also stands for the one that offline_access needs (OpenID Connect Core §11).
     let remembered = may_be_remembered
         && !request.prompts().has(Prompt::Consent)
         && (client.row.approved_for_everybody || consent::covers(read, &realm.key, &at, &scopes)?);
-    let audience = request.audience();
     let is_told = !client.row.backchannel_logout_uri.is_empty() || client.row.saml.is_some();
-    let sid = if is_told { session.sid() } else { String::new() };
+    let sid = if is_told { backchannel::client_sid(read, &client, user, &session.sid())? } else { String::new() };
     let grant = Grant { sid, ..Grant::new(read, &client.key.1, session, &scopes, &audience) };
     let ask = ConsentAsk {
         client,
@@ -256,14 +257,14 @@ fn unfit_way(client: &Client, target: &Target, request: &AuthorizationRequest) -
 pub(crate) fn check_level(
     read: &impl Read,
     realm: &Realm,
-    client: &Client,
+    client: &Stored<Clients>,
     session: &LiveSession,
     request: &AuthorizationRequest,
 ) -> Result<Result<(), AuthorizeError>, Abort> {
     let person = session.user();
     if !session.has_second_factor()
         && factor::are_available(read)
-        && (client.require_second_factor
+        && (access::requires_second_factor(read, client, &request.audience())?
             || request.wants_second_factor()
             || !factor::get(read, &person.key.0, person.key.1)?.is_empty()
             || factor::is_required(read, realm, person)?)

@@ -107,7 +107,7 @@ fn what_was_allowed_last_is_told_first_and_so_many_at_most() {
         };
         flow.world.client(&client, "openid", fields);
         flow.world.commit(|tx| {
-            let at = Place { user: ANNA, client: &id(&client), redirect_uri: "https://rp.example/cb" };
+            let at = Place { audiences: &[], user: ANNA, client: &id(&client), redirect_uri: "https://rp.example/cb" };
             remember(tx, &vo(), &at, &ScopeList::parse("openid").unwrap(), Remember::UntilRevoked).unwrap();
         });
     }

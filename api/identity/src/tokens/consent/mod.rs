@@ -13,7 +13,7 @@ mod everybody_test;
 #[cfg(test)]
 mod tests;
 
-use raft_store_core::{Abort, Read, Stored, Timestamp, Tx};
+use raft_store_core::{Abort, Level, Read, Stored, Timestamp, Tx};
 
 pub(crate) use access::accesses;
 pub use access::{Access, Accesses, MAX_ACCESSES};
@@ -36,6 +36,8 @@ const MAX_APPROVALS: usize = 100;
 /// Bytes of earlier scopes that an approval keeps. Without this limit, a client that asks for another path each time
 /// would let its record grow until it can't be read again, or written in one transaction.
 const MAX_KEPT: usize = 8 * 1024;
+/// Bytes of audiences that an approval keeps, for the same reason.
+const MAX_AUDIENCE_BYTES: usize = 2 * 1024;
 
 /// How long a user wants an approval remembered. The names are those of INDIGO's form.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -97,6 +99,15 @@ pub(crate) struct Place<'a> {
     pub(crate) client: &'a ClientId,
     /// The redirect URI, as it is registered.
     pub(crate) redirect_uri: &'a str,
+    /// The audiences of the authorization request.
+    pub(crate) audiences: &'a [String],
+}
+
+impl Place<'_> {
+    /// The audiences that are compared and stored. Nodes of 0.3 would drop them, and users would be asked each time.
+    fn audiences_at(&self, level: Level) -> &[String] {
+        if level < Level::RELEASE_0_4 { &[] } else { self.audiences }
+    }
 }
 
 /// Whether an approval covers these scopes. One that was given to an earlier client of the same id covers nothing.
@@ -106,7 +117,8 @@ pub(crate) fn covers(read: &impl Read, realm: &RealmId, at: &Place<'_>, scopes: 
     let here = |approval: &&Approval| approval.redirect_uri == at.redirect_uri && counts(approval, &client, read.now());
     for approval in consent.row.approvals.iter().filter(here) {
         let approved = approval.scopes()?;
-        if scopes.iter().all(|scope| covered(&approved, scope)) {
+        let has_audiences = at.audiences_at(read.level()).iter().all(|audience| approval.audiences.contains(audience));
+        if has_audiences && scopes.iter().all(|scope| covered(&approved, scope)) {
             return Ok(true);
         }
     }
@@ -135,6 +147,18 @@ fn joined(now: &ScopeList, before: &ScopeList) -> ScopeList {
         kept <= MAX_KEPT
     };
     all.iter().take(MAX_SCOPES).enumerate().take_while(&mut fits).map(|(_, scope)| scope.clone()).collect()
+}
+
+/// The audiences that were approved now and before, as far as there is room. The user is asked again about the others.
+fn joined_audiences(now: &[String], before: &[String]) -> Vec<String> {
+    let mut bytes = 0;
+    let all = now.iter().chain(before.iter().filter(|audience| !now.contains(audience)));
+    all.take_while(|audience| {
+        bytes += audience.len();
+        bytes <= MAX_AUDIENCE_BYTES
+    })
+    .cloned()
+    .collect()
 }
 
 /// Remembers an approval. If it and the one before both last until revoked, their scopes are joined; otherwise it
@@ -175,7 +199,10 @@ pub(crate) fn note(
         |approval: &Approval| approval.redirect_uri == at.redirect_uri && approval.for_everybody == for_everybody;
     let before = row.approvals.iter().position(is_alike);
     let before = before.map(|place| row.approvals.remove(place));
-    let scopes = match before.filter(|before| before.expires_ms == 0 && expires_ms == 0) {
+    let before = before.filter(|before| before.expires_ms == 0 && expires_ms == 0);
+    let audiences =
+        joined_audiences(at.audiences_at(tx.level()), before.as_ref().map_or(&[], |before| &before.audiences));
+    let scopes = match before {
         Some(before) => joined(scopes, &before.scopes()?),
         None => scopes.clone(),
     };
@@ -185,6 +212,7 @@ pub(crate) fn note(
         expires_ms,
         given_ms: now.0,
         for_everybody,
+        audiences,
     });
     let surplus = row.approvals.len().saturating_sub(MAX_APPROVALS);
     row.approvals.drain(..surplus);

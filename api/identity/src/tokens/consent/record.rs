@@ -24,6 +24,9 @@ pub struct Approval {
     /// Whether the person was not asked, because the client is approved for everybody. It counts for as long as that is so.
     #[prost(bool, tag = "5")]
     pub for_everybody: bool,
+    /// The audiences that the consent page showed, the latest first.
+    #[prost(string, repeated, tag = "6")]
+    pub audiences: Vec<String>,
 }
 
 impl Approval {

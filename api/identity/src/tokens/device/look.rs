@@ -24,6 +24,8 @@ pub struct DeviceAsk {
     pub client: Stored<Clients>,
     /// The scopes that it will get.
     pub scopes: ScopeList,
+    /// The audiences that it requested.
+    pub audiences: Vec<String>,
     /// When it asked, cluster time in ms.
     pub asked_ms: u64,
     /// Where it asked from.
@@ -111,7 +113,7 @@ pub(super) fn ask(
     if !authorize::counts(read, &client.row, session, &arrival) {
         return Ok(Err(NotAsked::SignIn));
     }
-    if let Err(error) = authorize::check_level(read, &realm.row, &client.row, session, &request)? {
+    if let Err(error) = authorize::check_level(read, &realm.row, &client, session, &request)? {
         return Ok(Err(NotAsked::Refused(error)));
     }
     let user = session.user().key.1;
@@ -119,6 +121,7 @@ pub(super) fn ask(
     Ok(scopes.map_err(NotAsked::Refused).map(|scopes| DeviceAsk {
         client,
         scopes,
+        audiences: request.audience().values().to_vec(),
         asked_ms: code.created_ms,
         address: code.address(),
     }))

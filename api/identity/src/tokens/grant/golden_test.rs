@@ -52,6 +52,7 @@ fn bytes_of_each_record() {
         bound_to: String::new(),
     };
     let approval = Approval {
+        audiences: Vec::new(),
         redirect_uri: "https://rp.example/cb".into(),
         scope: "openid".into(),
         expires_ms: 10,

@@ -28,8 +28,11 @@ pub fn redeem(
     let found = TokenHash::of_presented(code).map(|hash| tx.get::<Codes>(&(realm.key.clone(), hash))).transpose()?;
     let Some(code) = found.flatten() else { return Ok(TxDecision::NoWrite(None)) };
     let held = code.row.grant()?;
+    let Some(client) = crate::client::get(tx, &realm.key, &held.client()?)? else {
+        return Ok(TxDecision::NoWrite(None));
+    };
     if held.client_id != pending.client
-        || held.sid != session.sid()
+        || held.sid != backchannel::client_sid(tx, &client, session.user().key.1, &session.sid())?
         || code.row.redirect_uri != pending.request.consumer
     {
         return Ok(TxDecision::NoWrite(None));
@@ -37,7 +40,13 @@ pub fn redeem(
     tx.delete::<Codes>(&code.key)?;
     let told = statement(tx, realm, pending, (held, session))?;
     if let Ok(told) = &told {
-        backchannel::note(tx, &session.user().key, &held.sid, &held.client()?, Some(told.name_id.clone()))?;
+        backchannel::note(
+            tx,
+            &session.user().key,
+            (&session.sid(), &held.sid),
+            &held.client()?,
+            Some(told.name_id.clone()),
+        )?;
         registration::note_use(tx, realm, &held.client()?)?;
     }
     Ok(TxDecision::Commit(Some(told)))

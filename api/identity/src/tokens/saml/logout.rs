@@ -90,10 +90,12 @@ impl Round {
     fn of(read: &impl Read, person: &(RealmId, UserId), sid: &str, end: End) -> Result<Self, Abort> {
         let mut round = Self { left: Vec::new(), end };
         for one in backchannel::get(read, person)?.into_iter().filter(|one| one.sid == sid) {
-            let (Some(name), Some(client)) = (one.name_id, get(read, &person.0, &one.client)?) else { continue };
+            let (Some(name), Some(client)) = (one.name_id.clone(), get(read, &person.0, &one.client)?) else {
+                continue;
+            };
             let takes_redirects = client.row.saml.is_some_and(|saml| !saml.application.logout_url.is_empty());
             if takes_redirects && client.row.backchannel_logout_uri.is_empty() {
-                let index = session_index(read, person, &one.client, sid)?;
+                let index = session_index(read, person, &one.client, one.client_sid())?;
                 round.left.push([one.client, name.value, name.format, index]);
             }
         }
@@ -199,10 +201,12 @@ pub fn requested(
         let mut all = backchannel::get(tx, &person)?;
         let is_named = |name: &NameId| name.value == request.name_id.value;
         let own = |one: &backchannel::Participant| {
-            one.sid == sid && one.client == client.key.1.as_str() && one.name_id.as_ref().is_some_and(is_named)
+            (one.sid == sid || one.client_sid() == sid)
+                && one.client == client.key.1.as_str()
+                && one.name_id.as_ref().is_some_and(is_named)
         };
         if let Some(place) = all.iter().position(own) {
-            all.remove(place);
+            let sid = all.remove(place).sid;
             backchannel::put(tx, &person, all)?;
             let round = Round::of(tx, &person, &sid, end)?;
             session::end_from_client(tx, &person, &sid, caller)?;

@@ -8,6 +8,7 @@ use super::judge::{Asked, Case, OPENID, judge};
 use super::person::Person;
 use super::profile::Profile;
 use super::roles::Roles;
+use crate::access;
 use crate::audience::Audience;
 use crate::binding::{Confirmation, Unbound};
 use crate::client::{AuthMethod, AuthenticatedClient, Client, Clients, GrantType};
@@ -119,8 +120,8 @@ pub enum IssueRefused {
     /// Something stops the person.
     #[error(transparent)]
     Stopped(#[from] Stopped),
-    /// The client requires a second factor, and the person gave the grant without one.
-    #[error("this client requires a second factor: sign in again with a browser")]
+    /// The client or an audience requires a second factor, and the user gave the grant without one.
+    #[error("this client or an audience requires a second factor: sign in again with a browser")]
     SecondFactor,
     /// The client gets only bound tokens.
     #[error(transparent)]
@@ -348,11 +349,13 @@ pub(super) fn decide_on(
     let person = judged.person.map(|person| person.in_sector(read, realm, &client.pairwise_sector)).transpose()?;
     let sector = if person.is_some() { client.pairwise_sector.clone() } else { String::new() };
     let signed_in = person.map(|person| ask.subject.signed_in(person));
-    if client.require_second_factor && signed_in.as_ref().is_some_and(|by| !Amr::are_two_factors(&by.amr)) {
+    if signed_in.as_ref().is_some_and(|by| !Amr::are_two_factors(&by.amr))
+        && access::requires_second_factor(read, ask.client, ask.audience)?
+    {
         return Ok(Err(IssueRefused::SecondFactor));
     }
     let applications = ask.audience.values().iter().map(String::as_str).chain([ask.client.key.1.as_str()]);
-    let roles = signed_in.as_ref().map(|by| Roles::of(read, &realm.key, (&by.person, judged.profile), applications));
+    let roles = signed_in.as_ref().map(|by| Roles::of(read, ask.client, (&by.person, judged.profile), applications));
     let roles = roles.transpose()?.unwrap_or_default();
     // No token tells of a role beyond its end.
     let left = roles.seconds_left(read.now());

@@ -116,7 +116,7 @@ fn of_access_token(
         }
     };
     let callers = caller.record().scopes()?;
-    let roles = person.as_ref().map(|person| roles::still_held(read, &realm.key, person, &token.claims)).transpose()?;
+    let roles = person.as_ref().map(|person| roles::still_held(read, &client, person, &token.claims)).transpose()?;
     let mut out = fields(token, &shown(&scopes, &callers, &realm.row.path_scopes), &scopes, person.as_ref());
     out.extend(roles.into_iter().flatten());
     Ok(Introspection::Active(out))

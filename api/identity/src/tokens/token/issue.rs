@@ -13,6 +13,7 @@ use super::{act, groups, roles};
 use crate::binding::Confirmation;
 use crate::keys::{MAX_TOKEN_BYTES, SignError, Signer, Typ};
 use crate::scope::ScopeList;
+use crate::session::Amr;
 
 /// Claims of an access token, in the order in which they are written.
 #[derive(Serialize)]
@@ -118,6 +119,14 @@ pub fn issue(
     Ok(PreparedToken { jti, exp, expires_in: permit.lifetime, scopes: permit.scopes.clone(), token_type, claims, typ })
 }
 
+/// Whether an access token has `auth_time`, `acr` and `amr`. MFA rules need them after a second factor, and adding a first
+/// factor needs the time. Other tokens stay as short as INDIGO IAM's.
+fn describes_login(permit: &Permit, login: &SignedIn) -> bool {
+    permit.rfc9068
+        || Amr::are_two_factors(&login.amr)
+        || ["iam:self.write", "iam:admin.write"].iter().any(|scope| permit.scopes.has(scope))
+}
+
 /// When a token ends, and its claims as JSON.
 pub(super) fn claims(permit: &Permit, jti: &Jti) -> Result<(u64, Vec<u8>), IssueRefused> {
     let iat = permit.now.seconds();
@@ -131,8 +140,7 @@ pub(super) fn claims(permit: &Permit, jti: &Jti) -> Result<(u64, Vec<u8>), Issue
         [one] => Some(Aud::One(one)),
         many => Some(Aud::Many(many)),
     };
-    // Tokens of other forms stay as short as INDIGO's, which don't tell this either.
-    let signed_in = permit.signed_in.as_ref().filter(|_| permit.rfc9068);
+    let signed_in = permit.signed_in.as_ref().filter(|login| describes_login(permit, login));
     let claims = Claims {
         wlcg_ver: wlcg.then_some(WLCG_VERSION),
         sub: permit.sub(),

@@ -3,14 +3,16 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use raft_store_core::{Abort, Read, Timestamp};
+use raft_store_core::{Abort, Read, Stored, Timestamp};
 use serde_json::{Map, Value, json};
 
 use super::claims::AccessClaims;
 use super::person::{Person, REALM_ACCESS, RESOURCE_ACCESS, ROLES, ROLES_OF};
 use super::profile::Profile;
+use crate::access;
 use crate::app_role::{Catalogues, HeldRole};
-use crate::ids::{ClientId, RealmId};
+use crate::client::Clients;
+use crate::ids::ClientId;
 
 /// Roles that a person has in some applications.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -22,15 +24,16 @@ pub(super) fn applications<'a>(audience: &'a [String], client: &'a str) -> Vec<&
 }
 
 impl Roles {
-    /// Reads those of these applications. A token that may speak of some of the person's groups only has none.
+    /// Reads the roles in those of these applications that `client` is allowed. A token that is limited to some groups has none.
     pub(super) fn of<'a>(
         read: &impl Read,
-        realm: &RealmId,
+        client: &Stored<Clients>,
         (person, profile): (&Person, Profile),
         applications: impl IntoIterator<Item = &'a str>,
     ) -> Result<Self, Abort> {
-        let (mut catalogues, mut wanted) = (Catalogues::new(read, realm), Vec::new());
-        let clients = applications.into_iter().filter(|id| ClientId::parse(id).is_ok());
+        let (mut catalogues, mut wanted) = (Catalogues::new(read, &client.key.0), Vec::new());
+        let clients =
+            applications.into_iter().filter(|id| access::may_carry_roles(client, id) && ClientId::parse(id).is_ok());
         for application in clients.chain((profile == Profile::Kc).then_some("")) {
             if !catalogues.of(application)?.roles.is_empty() {
                 wanted.push(application);
@@ -84,7 +87,7 @@ impl Roles {
 /// The claims about roles that an access token has, without the roles that its person has lost since.
 pub(super) fn still_held(
     read: &impl Read,
-    realm: &RealmId,
+    client: &Stored<Clients>,
     person: &Person,
     claims: &AccessClaims,
 ) -> Result<Map<String, Value>, Abort> {
@@ -98,7 +101,7 @@ pub(super) fn still_held(
         applications = vec![&claims.client_id];
     }
     let mut now =
-        Roles::of(read, realm, (person, profile), applications.iter().copied())?.claims(profile, &applications);
+        Roles::of(read, client, (person, profile), applications.iter().copied())?.claims(profile, &applications);
     keep_common(&mut now, &claims.rest);
     Ok(now)
 }

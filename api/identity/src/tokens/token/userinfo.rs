@@ -86,7 +86,7 @@ pub fn userinfo(
     }
     out.extend(told(&person, &scopes, &token.claims));
     let (profile, own) = (Profile::of_token(&token.claims), [behind.client.key.1.as_str()]);
-    out.extend(Roles::of(read, &realm.key, (&person, profile), own)?.claims(profile, &own));
+    out.extend(Roles::of(read, &behind.client, (&person, profile), own)?.claims(profile, &own));
     Ok(Ok(Userinfo { claims: out, signer }))
 }
 

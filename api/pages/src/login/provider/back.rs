@@ -119,6 +119,7 @@ pub(super) async fn conclude(
     };
     let failure = match why {
         NotWelcome::Fault(_) => Failure::Down,
+        NotWelcome::NotListed => Failure::Stopped,
         NotWelcome::Rule => Failure::Rule,
         NotWelcome::Claims(NotAdmitted::Overage(_)) => Failure::Groups,
         NotWelcome::Claims(NotAdmitted::NoId(_)) if source.kind == Kind::Saml => Failure::NoIdentifier,

@@ -14,7 +14,6 @@ use crate::ids::{ClientId, RealmId};
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
 use crate::scope::ScopeList;
-use crate::scope::system::Power;
 use crate::{Decided, realm_scope, refuse};
 
 /// The client that somebody manages, and how they show that they may.
@@ -81,12 +80,6 @@ pub fn look(
         }
     };
     Ok(stored.and_then(|stored| if stored.row.active { Ok(stored) } else { Err(RegistrationError::Suspended) }))
-}
-
-/// Whether a client may have power over the realm: to read all of it, or to change it.
-pub(super) fn has_power(client: &Client) -> Result<bool, Abort> {
-    let powers = client.scopes()?;
-    Ok(powers.iter().any(|scope| matches!(Power::of(scope.as_str()), Power::Reading | Power::Whole)))
 }
 
 /// Whether both prove who they are in the same way, by the same secrets and keys. Who has none is known by where its codes go.
@@ -172,7 +165,7 @@ pub fn replace(
         }
         client.registration_access_token_hash = fresh.token.hash().as_bytes().to_vec();
     }
-    if managed.token.is_none() && has_power(&stored.row)? && !proves_alike(&stored.row, &client)? {
+    if managed.token.is_none() && access::is_privileged_client(&stored.row)? && !proves_alike(&stored.row, &client)? {
         access::may(tx, &realm.key, caller, Right::ProveForClients)?;
     }
     // The organisation vouched for what it was.

@@ -3,7 +3,7 @@
 use raft_store_core::{Tx, TxDecision};
 use serde_json::json;
 
-use super::manage::{Managed, has_power, look};
+use super::manage::{Managed, look};
 use super::register::RegistrationError;
 use crate::access::{self, Allowed, Caller, Right};
 use crate::client::{self, ClientObject, ClientSecret, InvalidClient, secret};
@@ -29,7 +29,7 @@ pub fn renew_secret(
         let why = "one that uses a secret";
         return refuse(InvalidClient { field: "token_endpoint_auth_method", why }.into());
     }
-    if has_power(&stored.row)? {
+    if access::is_privileged_client(&stored.row)? {
         access::may(tx, realm, caller, Right::ProveForClients)?;
     }
     let mut row = stored.row;

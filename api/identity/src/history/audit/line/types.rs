@@ -251,6 +251,8 @@ types! {
     "idm.agree" "SuspensionsAgreedEvent" REALM None "Identity manager {object} may suspend many people at once",
     "idm.sync" "IdentityManagerReadEvent" REALM None "Identity manager {object} read",
     "idm.groups_missing" "GroupsMissingEvent" REALM None "Identity manager {object} named no groups at a sign-in",
+    "idm.user_missing" "SourceUserMissingEvent" REALM None "Identity source {object} no longer lists a user",
+    "idm.user_found" "SourceUserFoundEvent" REALM None "Identity source {object} lists a user again",
     "idm.ambiguous" "AmbiguousIdentifiersEvent" REALM None "Identity manager {object} sent identifiers of different people; nobody was signed in",
     "user.import" "AccountImportEvent" ACCOUNT Account "A credential or approval of user {account} taken over from another server",
     "user.set_manager" "AccountMovedEvent" ACCOUNT Account "User {account} belongs to another identity manager",

@@ -41,6 +41,10 @@ fn changes(before: &Client, after: &Client) -> Option<String> {
             before.token_endpoint_auth_signing_alg != after.token_endpoint_auth_signing_alg,
             "token_endpoint_auth_signing_alg",
         ),
+        (
+            before.has_legacy_role_access() && !after.has_legacy_role_access() && after.role_audiences.is_empty(),
+            "role_audiences",
+        ),
         (before.saml != after.saml, "SAML settings"),
         (anchor(before) != anchor(after), "trust anchor"),
     ]);

@@ -1,0 +1,32 @@
+//! Records that a lookup did not find a user at their identity source. This blocks them at every node until one does.
+
+use raft_store_core::{Abort, Level, Read as _, Stored, Tx};
+use serde_json::json;
+use woad_identity::user::{Managed, Users};
+use woad_identity::{Caller, domain};
+
+use crate::source::Source;
+
+/// Stores the result of a lookup that started at `read_ms`, unless a later result is stored. Returns the updated user.
+///
+/// # Errors
+/// When storage fails.
+pub fn set_missing(
+    tx: &mut Tx<'_>,
+    source: &Source,
+    user: Stored<Users>,
+    missing: bool,
+    read_ms: u64,
+    caller: &Caller,
+) -> Result<Stored<Users>, Abort> {
+    let is_news = |managed: &&Managed| managed.missing != missing && managed.read_ms <= read_ms;
+    // Nodes of 0.3 would ignore the mark, and drop it without an event.
+    let Some(managed) = user.row.managed.as_deref().filter(is_news).filter(|_| tx.level() >= Level::RELEASE_0_4) else {
+        return Ok(user);
+    };
+    let managed = Managed { missing, read_ms, ..managed.clone() };
+    let event = if missing { "idm.user_missing" } else { "idm.user_found" };
+    let (actor, changes) = (source.acting(caller), json!({ "user": user.key.1.to_string() }));
+    domain::record(tx, &domain::proven(&source.realm, &actor), event, source.id.as_str(), changes)?;
+    Ok(domain::user::set_managed(tx, &user, Some(managed))?.unwrap_or(user))
+}

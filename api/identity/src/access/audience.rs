@@ -1,0 +1,29 @@
+//! The protections of a client that also apply when another client requests a token for it.
+
+use raft_store_core::{Abort, Read, Stored};
+
+use crate::audience::Audience;
+use crate::client::Clients;
+use crate::ids::ClientId;
+
+/// Whether the tokens of `client` may carry a user's roles in `application`.
+pub(crate) fn may_carry_roles(client: &Stored<Clients>, application: &str) -> bool {
+    application == client.key.1.as_str() || client.row.has_role_audience(application)
+}
+
+/// Whether the client, or any client among the audiences, accepts only users who presented a second factor.
+pub(crate) fn requires_second_factor(
+    read: &impl Read,
+    client: &Stored<Clients>,
+    audience: &Audience,
+) -> Result<bool, Abort> {
+    if client.row.require_second_factor {
+        return Ok(true);
+    }
+    for id in audience.values().iter().filter_map(|value| ClientId::parse(value).ok()) {
+        if read.get::<Clients>(&(client.key.0.clone(), id))?.is_some_and(|target| target.row.require_second_factor) {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}

@@ -1,0 +1,50 @@
+//! A membership can deny as well as grant, so users cannot leave every group on their own.
+
+use std::collections::BTreeSet;
+
+use raft_store_core::{Abort, Read};
+
+use super::caller::Caller;
+use super::rank::{Whose, at_least};
+use super::right::Right;
+use super::several::which;
+use crate::ids::{GroupId, RealmId};
+use crate::policy::{self, Rule, Selector};
+use crate::realm;
+
+/// The groups that a denying scope policy or an MFA rule refers to.
+fn restricting_groups(read: &impl Read, realm: &RealmId) -> Result<BTreeSet<GroupId>, Abort> {
+    let mut groups = BTreeSet::new();
+    for policy in policy::list(read, realm)? {
+        let fields = policy.row.fields()?;
+        if let (Rule::Deny, Selector::Group(group)) = (fields.rule, fields.selector) {
+            groups.insert(group);
+        }
+    }
+    if let Some(settings) = realm::get(read, realm)? {
+        groups.extend(settings.row.second_factor_groups().find(read, realm)?.0.iter().map(|group| group.key.1));
+    }
+    Ok(groups)
+}
+
+/// The first of `groups` that restricts its members, and from which the caller could not remove another user either.
+/// A group that is not in `free_of_cedar_denials` is taken to restrict them.
+///
+/// # Errors
+/// When the caller manages such a group but lacks its roles, or storage fails.
+pub fn first_mandatory_group(
+    read: &impl Read,
+    realm: &RealmId,
+    caller: &Caller,
+    groups: &[GroupId],
+    free_of_cedar_denials: &BTreeSet<GroupId>,
+) -> Result<Option<GroupId>, Abort> {
+    let restricting = restricting_groups(read, realm)?;
+    for group in groups.iter().filter(|id| restricting.contains(id) || !free_of_cedar_denials.contains(id)) {
+        if which(read, realm, caller, &[Right::ManageGroup(*group)])? != [true] {
+            return Ok(Some(*group));
+        }
+        at_least(read, realm, caller, Whose::Groups(&[*group]))?;
+    }
+    Ok(None)
+}

@@ -1,0 +1,48 @@
+//! Permissions that depend on how, and how recently, the caller authenticated.
+
+use raft_store_core::{Abort, Read, Stored};
+
+use super::caller::{Caller, Shown};
+use super::privileges::is_privileged_user;
+use super::standing::{Standing, Strength};
+use crate::ids::RealmId;
+use crate::session::{self, LiveSession, RECENT_MS};
+use crate::user::Users;
+use crate::{factor, realm};
+
+fn is_under_mfa_rule(read: &impl Read, user: &Stored<Users>) -> Result<bool, Abort> {
+    realm::get(read, &user.key.0)?.map_or(Ok(false), |realm| factor::is_required(read, &realm.row, user))
+}
+
+impl Standing {
+    /// Whether the caller is limited to their own data, because an MFA rule covers them and they used a single factor.
+    pub(super) fn lacks_required_factor(&self, read: &impl Read) -> Result<bool, Abort> {
+        match self {
+            Self::Session(user, Strength::SingleFactor)
+            | Self::OfPerson { user, strength: Strength::SingleFactor, .. } => is_under_mfa_rule(read, user),
+            _ => Ok(false),
+        }
+    }
+}
+
+/// Whether the user has privileges that this session cannot use before they present a second factor.
+///
+/// # Errors
+/// When storage fails.
+pub fn needs_step_up(read: &impl Read, session: &LiveSession) -> Result<bool, Abort> {
+    let user = session.user();
+    Ok(!session.has_second_factor() && is_under_mfa_rule(read, user)? && is_privileged_user(read, user)?)
+}
+
+/// Whether the user behind the caller's session or token authenticated within [`RECENT_MS`].
+///
+/// # Errors
+/// When storage fails.
+pub fn has_recent_login(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, Abort> {
+    let now = read.now();
+    Ok(match &caller.shown {
+        Shown::Session(_, hash) => session::live(read, realm, hash)?.is_ok_and(|session| session.is_recent(now)),
+        Shown::Token(_, token) => token.sign_in().0.is_some_and(|at| now.0.saturating_sub(at) <= RECENT_MS),
+        Shown::Operator | Shown::ScimKey(..) | Shown::Inviter(_) | Shown::Nothing => false,
+    })
+}

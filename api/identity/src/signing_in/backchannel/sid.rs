@@ -1,0 +1,26 @@
+//! Session ids by sector. With a shared `sid`, clients could match users despite pairwise subjects (OpenID Connect Core §8).
+
+use raft_store_core::{Abort, Level, Read, Stored};
+
+use super::record::get;
+use crate::client::Clients;
+use crate::ids::UserId;
+use crate::token::pairwise;
+
+/// The `sid` by which a client knows a user's session. A client that has received one keeps it.
+///
+/// # Errors
+/// When storage fails, or this node is sealed.
+pub fn client_sid(read: &impl Read, client: &Stored<Clients>, user: UserId, sid: &str) -> Result<String, Abort> {
+    let (realm, id) = &client.key;
+    let participants = get(read, &(realm.clone(), user))?;
+    if let Some(known) = participants.iter().find(|known| known.sid == sid && known.client == id.as_str()) {
+        return Ok(known.client_sid().to_owned());
+    }
+    let sector = if client.row.saml.is_some() { format!("saml {id}") } else { client.row.pairwise_sector.clone() };
+    // Nodes of 0.3 would put the session's own `sid` into logout messages.
+    if sector.is_empty() || read.level() < Level::RELEASE_0_4 {
+        return Ok(sid.to_owned());
+    }
+    Ok(pairwise::subject(read, realm, &format!("sid {sid} {sector}"), user)?.to_string())
+}
