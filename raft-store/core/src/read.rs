@@ -6,6 +6,7 @@ use crate::ids::{Level, Revision, Timestamp};
 use crate::kv::KvError;
 use crate::seal::{SealError, Sealed};
 use crate::table::{Marker, Set, Stored, Table, Unique};
+use crate::view::View;
 
 /// Why an evaluation cannot go on. Opaque: domain code only passes it on with `?`.
 #[derive(Debug, thiserror::Error)]
@@ -167,4 +168,8 @@ pub trait Read {
 
     /// The cluster level in the view.
     fn level(&self) -> Level;
+
+    /// The underlying snapshot, for scans and for more reads than a transaction can guard. It does not show a transaction's own
+    /// writes, and a decision that rests on it needs another guard.
+    fn unguarded(&self) -> &View<'_>;
 }

@@ -284,6 +284,10 @@ pub(crate) fn distinct(keys: impl Iterator<Item = Vec<u8>>) -> Vec<Vec<u8>> {
 }
 
 impl Read for View<'_> {
+    fn unguarded(&self) -> &View<'_> {
+        self
+    }
+
     fn get<T: Table>(&self, key: &T::Key) -> Result<Option<Stored<T>>, Abort> {
         let raw = self.raw(&layout::row_key(T::ID, &key.to_bytes()))?;
         raw.filter(|raw| raw.live(self.now)).map(|raw| raw.decode(key.clone())).transpose()

@@ -11,8 +11,13 @@ use crate::layout;
 use crate::read::{Abort, Read};
 use crate::seal::Sealed;
 use crate::table::{Marker, Set, Stored, Table, Unique, index_is_declared};
+use crate::view::View;
 
 impl Read for Tx<'_> {
+    fn unguarded(&self) -> &View<'_> {
+        &self.view
+    }
+
     fn get<T: Table>(&self, key: &T::Key) -> Result<Option<Stored<T>>, Abort> {
         let physical = layout::row_key(T::ID, &key.to_bytes());
         if let Some(pending) = self.rows.get(&physical) {
