@@ -186,7 +186,7 @@ shown! {
     RefreshFamily { grant, rotated_ms, created_ms, expires_ms, - current previous seed bound_to }
     Grant {
         client_id, scope, audience, auth_time_ms, amr = methods(amr), actors,
-        - user born_revision audience_open service sid
+        - user born_revision audience_open service sid claims
     }
     Consent { approvals, exchange, }
     Approval { redirect_uri, scope, expires_ms, given_ms, for_everybody, audiences, }

@@ -3,7 +3,7 @@
 
 use serde_json::{Map, Value};
 
-use crate::scope::{SINGLE_CLAIMS, Scope, ScopeList, telling};
+use crate::scope::{ClaimDestinations, SINGLE_CLAIMS, Scope, ScopeList, telling};
 
 /// Longest value that is looked at, in bytes.
 const MAX_LEN: usize = 8 * 1024;
@@ -25,6 +25,8 @@ pub(super) struct AskedClaims {
     pub(super) scopes: ScopeList,
     /// The scopes that bring as little beside the claims as possible.
     pub(super) least: ScopeList,
+    /// Where the claims are wanted.
+    pub(super) destinations: ClaimDestinations,
 }
 
 /// The scope that brings a claim about a person; `None`: there is no such claim, or it is always told.
@@ -58,6 +60,7 @@ impl AskedClaims {
         let subject = [&id_token, &userinfo].into_iter().find_map(|claims| claims.get("sub")?.get("value")?.as_str());
         let claims = || id_token.keys().chain(userinfo.keys());
         let whole = |claim: &String| Scope::parse(scope_of(claim)?).ok();
+        let least = |claim: &String| telling(claim).or_else(|| whole(claim));
         let acr = |member: &str| id_token.get("acr")?.get(member);
         let values = acr("value").into_iter().chain(acr("values").and_then(Value::as_array).into_iter().flatten());
         Some(Self {
@@ -66,7 +69,11 @@ impl AskedClaims {
             subject: subject.map(str::to_owned),
             auth_time: id_token.contains_key("auth_time"),
             scopes: claims().filter_map(whole).collect(),
-            least: claims().filter_map(|claim| telling(claim).or_else(|| whole(claim))).collect(),
+            least: claims().filter_map(least).collect(),
+            destinations: ClaimDestinations {
+                id_token: id_token.keys().filter(|claim| scope_of(claim).is_some()).cloned().collect(),
+                userinfo_scopes: userinfo.keys().filter_map(least).map(|scope| scope.to_string()).collect(),
+            },
         })
     }
 }

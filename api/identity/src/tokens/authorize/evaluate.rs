@@ -188,7 +188,11 @@ pub(super) fn evaluate_with(
         && (client.row.approved_for_everybody || consent::covers(read, &realm.key, &at, &scopes)?);
     let is_told = !client.row.backchannel_logout_uri.is_empty() || client.row.saml.is_some();
     let sid = if is_told { backchannel::client_sid(read, &client, user, &session.sid())? } else { String::new() };
-    let grant = Grant { sid, ..Grant::new(read, &client.key.1, session, &scopes, &audience) };
+    let grant = Grant {
+        sid,
+        claims: request.claim_destinations(),
+        ..Grant::new(read, &client.key.1, session, &scopes, &audience)
+    };
     let ask = ConsentAsk {
         client,
         redirect_uri: target.uri.clone(),

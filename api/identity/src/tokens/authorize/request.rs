@@ -16,7 +16,7 @@ use crate::ids::{ClientId, UserId};
 use crate::keys::KeyCache;
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
-use crate::scope::{Held, ScopeList};
+use crate::scope::{ClaimDestinations, Held, ScopeList};
 use crate::session::Acr;
 use crate::token::{self, pairwise};
 
@@ -101,6 +101,8 @@ pub(super) struct Fields {
     /// The thumbprint of the key that is to redeem the code.
     #[prost(string, optional, tag = "27")]
     dpop_key: Option<String>,
+    #[prost(message, optional, boxed, tag = "28")]
+    claim_destinations: Option<Box<ClaimDestinations>>,
 }
 
 impl std::fmt::Debug for AuthorizationRequest {
@@ -239,6 +241,7 @@ impl Fields {
             self.auth_time_asked = asked.auth_time;
             self.claim_scopes = asked.scopes.to_string();
             self.least_claim_scopes = asked.least.to_string();
+            self.claim_destinations = (!asked.least.is_empty()).then(|| Box::new(asked.destinations));
             preferred = asked.acr.iter().find_map(|name| Acr::by_name(name)).or(preferred);
             if asked.acr_essential {
                 self.essential_acr = asked.acr;
@@ -395,6 +398,13 @@ impl AuthorizationRequest {
         let claims = ScopeList::parse(claims).unwrap_or_default();
         let more = claims.iter().filter(|scope| held.allow(scope) && !asked.allow(scope));
         Some(scopes.iter().chain(more).cloned().collect())
+    }
+
+    /// Where the requested claims belong. A scope that the request has itself keeps its usual claims in the ID token.
+    pub(super) fn claim_destinations(&self) -> Option<Box<ClaimDestinations>> {
+        let (mut destinations, scopes) = (self.0.claim_destinations.clone()?, self.scopes().unwrap_or_default());
+        destinations.userinfo_scopes.retain(|scope| !scopes.is_empty() && !scopes.has(scope));
+        Some(destinations)
     }
 
     pub(crate) fn audience(&self) -> Audience {

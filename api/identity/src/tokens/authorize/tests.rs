@@ -345,3 +345,33 @@ fn a_claim_is_asked_for_like_a_scope() {
     flow.approve(&whole, Some(("openid profile email offline_access", Remember::UntilRevoked))).unwrap();
     assert!(matches!(flow.follow(&format!("{WEB}&{claims}")), Evaluation::Grant(_)));
 }
+
+#[test]
+fn the_id_token_has_the_claims_that_were_requested_for_it() {
+    for (requested, scopes, expected) in [
+        (
+            r#"{"id_token":{"updated_at":null},"userinfo":{"name":null}}"#,
+            "openid claim:updated_at claim:name",
+            [true, false],
+        ),
+        (
+            r#"{"id_token":{"name":null},"userinfo":{"name":null,"updated_at":null}}"#,
+            "openid claim:updated_at claim:name",
+            [false, true],
+        ),
+        // The user declines the claim.
+        (r#"{"id_token":{"updated_at":{"essential":true}}}"#, "openid", [false, false]),
+    ] {
+        let flow = Flow::new();
+        let claims: String = url::form_urlencoded::byte_serialize(requested.as_bytes()).collect();
+        let request = format!("{}&claims={claims}", WEB.replace("profile", "openid"));
+        let redirect = flow.approve(&request, Some((scopes, Remember::No))).unwrap();
+        let permit = flow.redeem(&super::testing::parameter(&redirect, "code").unwrap()).unwrap().permit;
+        let (realm, client) = (flow.world.realm(), flow.client("web"));
+        let signer = flow.world.store.look(|view| flow.world.keys.id_token_signer(view, &realm.row, client.stored()));
+        let ask = IdTokenAsk { nonce: None, auth_time: false, access_token: "a" };
+        let token =
+            super::testing::claims(&token::id_token(&permit, &ask, &signer.unwrap().unwrap(), [0; 16]).unwrap());
+        assert_eq!(["updated_at", "name"].map(|claim| token.get(claim).is_some()), expected, "{requested}");
+    }
+}

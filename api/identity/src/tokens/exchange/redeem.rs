@@ -141,6 +141,7 @@ pub fn redeem(
         born_revision: tx.revision().0,
         actors,
         sid: String::new(),
+        claims: None,
     };
     let refresh = refresh::begin(tx, realm, client, presented.grant, held, presented.secret)?;
     Ok(TxDecision::Commit(answer(Some(refresh))))

@@ -24,6 +24,7 @@ fn bytes_of_each_record() {
         service: String::new(),
         actors: Vec::new(),
         sid: String::new(),
+        claims: None,
     };
     let exchanged =
         Grant { client_id: "fts".into(), service: "rucio".into(), actors: vec!["fts".into()], ..Grant::default() };

@@ -82,7 +82,7 @@ pub(crate) fn permit(
         audience: wanted.audience,
         expires_in: wanted.expires_in,
     };
-    Ok(token::decide(read, realm, &ask)?.map(|permit| permit.in_session(&grant.sid)))
+    Ok(token::decide(read, realm, &ask)?.map(|permit| permit.in_session(&grant.sid).with_claims(grant.claims.clone())))
 }
 
 /// Ends a grant: its refresh family and every access token issued so far.

@@ -4,7 +4,7 @@ use raft_store_core::{Abort, Read};
 
 use crate::audience::Audience;
 use crate::ids::{ClientId, UserId};
-use crate::scope::ScopeList;
+use crate::scope::{ClaimDestinations, ScopeList};
 use crate::session::{Amr, LiveSession};
 use crate::token::About;
 
@@ -44,6 +44,9 @@ pub struct Grant {
     /// The session that it was given in, for a client that is [told of its end](crate::backchannel); else empty.
     #[prost(string, tag = "11")]
     pub sid: String,
+    /// The effect of the `claims` parameter on ID tokens.
+    #[prost(message, optional, boxed, tag = "12")]
+    pub claims: Option<Box<ClaimDestinations>>,
 }
 
 impl Grant {
@@ -67,6 +70,7 @@ impl Grant {
             service: String::new(),
             actors: Vec::new(),
             sid: String::new(),
+            claims: None,
         }
     }
 

@@ -3,6 +3,7 @@
 //! Scopes stay an ordered list from end to end: relying parties read a meaning from the order (WLCG groups).
 
 mod claim;
+mod destinations;
 mod grant;
 mod list;
 mod matcher;
@@ -10,6 +11,7 @@ mod path;
 pub mod system;
 
 pub use claim::{SINGLE_CLAIMS, single_claim};
+pub use destinations::ClaimDestinations;
 pub use grant::{Offered, ScopeRefused, offer};
 pub use list::{MAX_SCOPE_LEN, MAX_SCOPES, Scope, ScopeFault, ScopeList};
 pub(crate) use matcher::capability_set;

@@ -16,7 +16,7 @@ use crate::ids::{ClientId, UserId};
 use crate::obstacle::Stopped;
 use crate::realm::{Realm, Realms};
 use crate::restore::{self, IncarnationTag};
-use crate::scope::{ScopeList, ScopeRefused};
+use crate::scope::{ClaimDestinations, ScopeList, ScopeRefused};
 use crate::session::{Acr, Amr};
 
 /// About whom the token speaks.
@@ -157,6 +157,7 @@ pub struct Permit {
     pub(super) rfc9068: bool,
     /// `sid` of the ID token; empty: it has none.
     pub(super) sid: String,
+    pub(super) claims: Option<Box<ClaimDestinations>>,
     /// What the access token is bound to.
     pub(super) confirmation: Option<Confirmation>,
     /// The sector whose id of the person the tokens have; empty: they have the person's own.
@@ -233,6 +234,11 @@ impl Permit {
     /// The same for an ID token that names this session; empty: none.
     pub(crate) fn in_session(self, sid: &str) -> Self {
         Self { sid: sid.to_owned(), ..self }
+    }
+
+    /// The same permit, with the claims that were requested for its ID token.
+    pub(crate) fn with_claims(self, claims: Option<Box<ClaimDestinations>>) -> Self {
+        Self { claims, ..self }
     }
 
     /// The scopes that were granted.
@@ -381,6 +387,7 @@ pub(super) fn decide_on(
         require_auth_time: client.require_auth_time,
         rfc9068: client.rfc9068_access_tokens,
         sid: String::new(),
+        claims: None,
         confirmation: None,
         sector,
         now: read.now(),

@@ -9,6 +9,7 @@ use serde_json::{Map, Value};
 use super::claims::distinct;
 use super::decide::Permit;
 use super::pairwise;
+use super::person::Person;
 use super::profile::{Profile, WLCG_VERSION};
 use crate::client;
 use crate::ids::{ClientId, UserId};
@@ -108,12 +109,24 @@ pub(super) struct Tie<'a> {
     nonce: Option<&'a str>,
 }
 
+fn personal_claims(permit: &Permit, person: &Person) -> Map<String, Value> {
+    let Some(requested) = &permit.claims else { return person.brief(&permit.scopes, permit.profile) };
+    let scopes =
+        permit.scopes.iter().filter(|scope| !requested.userinfo_scopes.iter().any(|other| other == scope.as_str()));
+    let mut claims = person.brief(&scopes.cloned().collect(), permit.profile);
+    let is_requested = |name: &str| {
+        requested.id_token.iter().any(|claim| claim == name || (claim == "email" && name == "email_verified"))
+    };
+    claims.extend(person.whole(&permit.scopes, permit.profile).into_iter().filter(|(name, _)| is_requested(name)));
+    claims
+}
+
 /// The claims of an ID token, as JSON. `auth_time`: see [`IdTokenAsk`].
 pub(super) fn claims(permit: &Permit, auth_time: bool, tie: Tie<'_>) -> Result<Vec<u8>, IdTokenError> {
     let signed_in = permit.signed_in.as_ref().filter(|_| permit.has_id_token()).ok_or(IdTokenError::NotPermitted)?;
     let iat = permit.now.seconds();
     let wlcg = permit.profile == Profile::Wlcg;
-    let mut personal = signed_in.person.brief(&permit.scopes, permit.profile);
+    let mut personal = personal_claims(permit, &signed_in.person);
     permit.put_wlcg_groups(&mut personal);
     personal.extend(permit.roles.claims(permit.profile, &[permit.client.as_str()]));
     let claims = Claims {
