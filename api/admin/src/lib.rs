@@ -50,6 +50,8 @@ mod people_test;
 mod policies;
 mod question;
 mod realms;
+#[cfg(test)]
+mod references_test;
 mod registrations;
 #[cfg(test)]
 mod registrations_test;

@@ -3,7 +3,7 @@
 use axum::Json;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use raft_store_core::{Abort, Freshness, Stored, Tx};
+use raft_store_core::{Abort, Freshness, Stored, Tx, View};
 use schemars::JsonSchema;
 use serde::Serialize;
 use woad_http::Problem;
@@ -12,6 +12,7 @@ use woad_identity::RealmId;
 use woad_identity::keys::SigningAlg;
 use woad_identity::realm::secrets::CLIENT_SECRET_KEY_LEN;
 use woad_identity::realm::{self, HostName, Issuer, NewRealm, RealmPatch, Realms, Settings, SettingsPatch};
+use woad_identity::references::with_group_names;
 use woad_identity::step::Step;
 use woad_wire::realm::{CreateRealm, UpdateRealm};
 
@@ -33,8 +34,8 @@ pub(crate) struct RealmView {
 }
 
 impl RealmView {
-    fn of(realm: &Stored<Realms>) -> Result<Self, Abort> {
-        let row = &realm.row;
+    fn of(view: &View<'_>, realm: &Stored<Realms>) -> Result<Self, Abort> {
+        let row = with_group_names(view, realm)?;
         Ok(Self {
             id: realm.key.to_string(),
             issuer: row.issuer.clone(),
@@ -69,7 +70,7 @@ fn new_realm(body: &CreateRealm<SettingsPatch>) -> Result<NewRealm, Problem> {
 }
 
 async fn shown(call: &ClusterCall, id: &RealmId, fresh: Freshness) -> Result<RealmView, Problem> {
-    call.view(fresh, |view| Ok(RealmView::of(&realm::get(view, id)?.ok_or_else(no_realm)?)?)).await
+    call.view(fresh, |view| Ok(RealmView::of(view, &realm::get(view, id)?.ok_or_else(no_realm)?)?)).await
 }
 
 pub(crate) async fn create(call: Call<CreateRealm<SettingsPatch>>) -> Result<Created<RealmView>, Problem> {
@@ -97,7 +98,9 @@ pub(crate) struct RealmList {
 }
 
 pub(crate) async fn list(call: Call) -> Result<Json<RealmList>, Problem> {
-    let realms = call.read(|view| Ok(realm::list(view)?.iter().map(RealmView::of).collect::<Result<_, _>>()?));
+    let realms = call.read(|view| {
+        Ok(realm::list(view)?.iter().map(|realm| RealmView::of(view, realm)).collect::<Result<_, _>>()?)
+    });
     Ok(Json(RealmList { realms: realms.await? }))
 }
 

@@ -244,3 +244,40 @@ impl World {
         world
     }
 }
+
+impl World {
+    /// The id of the entry of a list that contains `text`.
+    pub(crate) async fn find_id(&self, list: &str, text: &str) -> String {
+        let answer = self.get(list).await.json();
+        let mut entries = answer.as_object().unwrap().values().filter_map(Value::as_array).flatten();
+        let id = &entries.find(|entry| entry.to_string().contains(text)).unwrap()["id"];
+        id.to_string().replace('"', "")
+    }
+
+    /// Sends `METHOD PATH [BODY]`. A last segment `~TEXT` stands for an id: see [`Self::find_id`].
+    pub(crate) async fn request(&self, line: &str) -> Answer {
+        let mut words = line.splitn(3, ' ');
+        let (method, path, body) = (words.next().unwrap(), words.next().unwrap(), words.next().unwrap_or_default());
+        let mut path = format!("/v1/realms/vo{}", path.trim_start_matches('.'));
+        if let Some((list, text)) = path.split_once("/~") {
+            path = format!("{list}/{}", self.find_id(list, text).await);
+        }
+        self.call(method, &path, &[], body).await
+    }
+
+    pub(crate) async fn run(&self, lines: &str) {
+        for line in lines.trim().lines() {
+            let answer = self.request(line).await;
+            assert!(answer.status.is_success(), "{line}: {}", answer.text);
+        }
+    }
+
+    /// A node with a copy of this state, whose next transaction has the revision `next`.
+    pub(crate) async fn fork(&self, next: Option<raft_store_core::Revision>) -> Self {
+        let revision = self.store.look(|view| Ok(view.position().applied)).unwrap();
+        let memory = self.store.fork(next.unwrap_or(raft_store_core::Revision(revision.0 + 1)));
+        let world = Self::over(&Store::new(Arc::<MemoryStore>::clone(&memory)), memory);
+        assert_eq!(world.post("/v1/cluster/init", "").await.status, 201);
+        world
+    }
+}

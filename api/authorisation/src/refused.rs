@@ -2,6 +2,7 @@
 
 use woad_identity::app_role::InvalidRoleName;
 use woad_identity::policy_set::KEPT_VERSIONS;
+use woad_identity::references::Referrers;
 use woad_identity::step::NoStep;
 use woad_identity::{Class, Refusal};
 
@@ -50,6 +51,9 @@ pub enum Refused {
     /// Nothing waits for approval.
     #[error("no such proposal waits; it may have lapsed")]
     NoProposal,
+    /// Policies refer to the role.
+    #[error("the role is used by {0}: remove it there first")]
+    RoleInUse(Referrers),
     /// A field, and what is wrong with it.
     #[error("{0}: {1}")]
     Field(&'static str, String),
@@ -131,6 +135,7 @@ impl Refusal for Refused {
             Self::NoReport(..) => (Class::NotFound, "no-such-report"),
             Self::NotAssigned => (Class::NotFound, "not-assigned"),
             Self::NoProposal => (Class::NotFound, "no-such-proposal"),
+            Self::RoleInUse(_) => (Class::Conflict, "in-use"),
             Self::Field(..) => (Class::Invalid, "invalid-request"),
             Self::Limit(..) => (Class::Unfit, "too-many"),
             Self::Cycle(..) => (Class::Unfit, "cycle"),

@@ -14,6 +14,7 @@ mod overview;
 mod own_applications;
 mod panel;
 mod people;
+mod referrers;
 mod reports;
 mod search;
 mod settings;

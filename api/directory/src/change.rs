@@ -7,6 +7,7 @@ use serde_json::{Map, Value, json};
 use woad_fields::idm::{self, PRESETS, SETTINGS, Setting, Type};
 use woad_identity::access::{self, Right};
 use woad_identity::idm::{IdentityManager, IdentityManagers, KeysOfManager, ScimKeys, Synchronisations};
+use woad_identity::references::Target;
 use woad_identity::{Caller, Class, Decided, ManagerId, RealmId, Refusal, domain};
 use zeroize::Zeroizing;
 
@@ -127,6 +128,7 @@ fn drafted(
         return Ok(Err(NotChanged::TooEarly));
     }
     let (old, all) = (Source::get(read, realm, id)?, Source::all(read, realm)?);
+    let old = old.map(|old| old.with_group_names(read)).transpose()?;
     let begun = match (&old, &change.preset) {
         (None, None) => Err(NotChanged::NotFound),
         (Some(_), Some(_)) => Err(NotChanged::Exists),
@@ -222,11 +224,16 @@ pub fn save(
         Err(refused) => return Ok(TxDecision::NoWrite(Err(refused))),
     };
     let (key, now) = ((realm.clone(), id.clone()), tx.now().0);
-    let old = Source::get(tx, realm, id)?;
+    let old = Source::get(tx, realm, id)?.map(|old| old.with_group_names(tx)).transpose()?;
+    let mut new = new.with_group_names(tx)?;
     let changes = difference(old.as_ref(), &new);
     if old.is_some() && changes.is_empty() {
         return Ok(TxDecision::NoWrite(Ok(())));
     }
+    if old.is_none() {
+        domain::references::cascade(tx, realm, &Target::IdentitySource(id.to_string()), caller)?;
+    }
+    domain::references::bind_source(tx, realm, &mut new.values)?;
     let mut secrets = BTreeMap::new();
     for (name, secret) in &new.secrets {
         let Sealed(sealed) = tx.seal::<IdentityManagers>(&key, secret.as_bytes())?;
@@ -289,6 +296,7 @@ pub fn delete(tx: &mut Tx<'_>, (realm, id): (&RealmId, &ManagerId), caller: &Cal
     }
     tx.delete::<Synchronisations>(&key)?;
     tx.delete::<IdentityManagers>(&key)?;
+    domain::references::cascade(tx, realm, &Target::IdentitySource(id.to_string()), caller)?;
     domain::record(tx, &allowed, "idm.delete", id.as_str(), Value::Null)?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -8,6 +8,7 @@ use woad_fields::idm::{self, Kind, Setting, Type};
 use woad_identity::client::{AssertionAlg, AuthMethod};
 use woad_identity::federation::{ANCHORS_ARE, Anchor};
 use woad_identity::group::GroupName;
+use woad_identity::references::parse_group_mapping;
 use woad_identity::{ManagerId, domain, text};
 use x509_parser::pem::Pem;
 use zeroize::Zeroizing;
@@ -265,9 +266,8 @@ pub(crate) fn groups_exist(
     for setting in [idm::DEFAULT_GROUPS, idm::GROUP_MAP] {
         let is_new = |line: &&str| old.is_none_or(|old| !old.text(setting).lines().any(|known| known == *line));
         for line in source.text(setting).lines().filter(is_new) {
-            let name =
-                if setting == idm::GROUP_MAP { crate::mapping::mapped(line).map_or(line, |it| it.1) } else { line };
-            if domain::group::by_full_name(read, &source.realm, name.trim_start_matches('/'))?.is_none() {
+            let name = if setting == idm::GROUP_MAP { parse_group_mapping(line).map_or(line, |it| it.1) } else { line };
+            if domain::references::resolve_group(read, &source.realm, name)?.is_none() {
                 return Ok(Some(InvalidSetting::new(setting, format!("there is no group {name}"))));
             }
         }

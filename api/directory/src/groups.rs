@@ -9,7 +9,9 @@ use aws_lc_rs::digest::{SHA256, digest};
 use raft_store_core::{Abort, Read as _, Tx};
 use woad_fields::idm;
 use woad_identity::domain::group as lookup;
+use woad_identity::domain::references::resolve_group;
 use woad_identity::group::{self, GroupByName, NewGroup, ROOT};
+use woad_identity::references::parse_group_mapping;
 use woad_identity::text::fold;
 use woad_identity::user::Provenance;
 use woad_identity::{Caller, GroupId, RealmId, UserId};
@@ -24,7 +26,7 @@ const STEP: usize = 40;
 pub enum GroupPath {
     /// Below its parent group, by the names on the way down. It is made if it is not there.
     Own(Vec<String>),
-    /// It is the realm's group of this full name.
+    /// It is the realm's group with this id or full name.
     Existing(String),
 }
 
@@ -35,6 +37,39 @@ pub struct Placed {
     above: Vec<GroupId>,
     /// Whether it has just been made.
     pub is_new: bool,
+}
+
+impl Placed {
+    fn existing(tx: &Tx<'_>, realm: &RealmId, id: GroupId) -> Result<Option<Self>, Abort> {
+        let above = lookup::chain(tx, realm, id)?.map(|chain| chain.iter().skip(1).map(|group| group.key.1).collect());
+        Ok(above.map(|above| Self { id, above, is_new: false }))
+    }
+}
+
+/// The groups that a user keeps because a name that `group_map` gives them is unresolved. It may be the former name of any
+/// group that the source gave them before (`named`), unless that is the source's own or is mapped by another line.
+pub(crate) fn retained(
+    tx: &Tx<'_>,
+    source: &Source,
+    paths: &[GroupPath],
+    named: &[Vec<u8>],
+) -> Result<Vec<Placed>, Abort> {
+    let (view, realm, mut has_unresolved) = (tx.unguarded(), &source.realm, false);
+    for path in paths {
+        has_unresolved |= matches!(path, GroupPath::Existing(name) if resolve_group(view, realm, name)?.is_none());
+    }
+    let mut kept = Vec::new();
+    if has_unresolved {
+        let mappings = source.text(idm::GROUP_MAP).lines().filter_map(parse_group_mapping);
+        let mapped: Vec<_> = mappings.map(|(_, ours)| resolve_group(view, realm, ours)).collect::<Result<_, _>>()?;
+        for id in named.iter().filter_map(|id| id.as_slice().try_into().ok()).map(GroupId) {
+            let is_own = lookup::get(view, realm, id)?.is_some_and(|group| group.row.manager == source.id.as_str());
+            if !is_own && !mapped.contains(&Some(id)) {
+                kept.extend(Placed::existing(tx, realm, id)?);
+            }
+        }
+    }
+    Ok(kept)
 }
 
 /// Finds a group, or makes it and those above it. `seed` is fresh randomness for their ids.
@@ -51,16 +86,17 @@ pub fn place(
     let own = match path {
         GroupPath::Own(leaves) => leaves,
         GroupPath::Existing(name) => {
-            let found = lookup::by_full_name(tx, &source.realm, name)?;
-            let Some(chain) = found.map(|group| lookup::chain(tx, &source.realm, group.key.1)).transpose()?.flatten()
-            else {
-                return Ok(Err(format!("there is no group {name}, which group_map names")));
-            };
-            let mut ids = chain.iter().map(|group| group.key.1);
-            return Ok(ids.next().map(|id| Placed { id, above: ids.collect(), is_new: false }).ok_or_else(String::new));
+            let found = resolve_group(tx, &source.realm, name)?.map(|id| Placed::existing(tx, &source.realm, id));
+            return Ok(found
+                .transpose()?
+                .flatten()
+                .ok_or_else(|| format!("there is no group {name}, which group_map names")));
         }
     };
-    let parents = source.text(idm::GROUP_PARENT).split('/').filter(|leaf| !leaf.is_empty()).map(|leaf| (leaf, false));
+    let parent = source.text(idm::GROUP_PARENT);
+    let bound = GroupId::parse(parent).map_or(Ok(None), |id| lookup::full_name(tx, &source.realm, id))?;
+    let parents =
+        bound.as_deref().unwrap_or(parent).split('/').filter(|leaf| !leaf.is_empty()).map(|leaf| (leaf, false));
     let (mut placed, mut full_name) = (Placed { id: ROOT, above: Vec::new(), is_new: false }, String::new());
     for (leaf, is_own) in parents.chain(own.iter().map(|leaf| (leaf.as_str(), true))) {
         let parent = Some(placed.id).filter(|id| *id != ROOT);
@@ -111,8 +147,8 @@ pub(crate) fn join_defaults(tx: &mut Tx<'_>, source: &Source, user: UserId, by: 
         let _ = group::add_member(tx, &source.realm, user, organisation.key.1, None, Provenance::Provisioning, by)?;
     }
     for name in source.text(idm::DEFAULT_GROUPS).lines() {
-        if let Some(group) = lookup::by_full_name(tx, &source.realm, name.trim_start_matches('/'))? {
-            let _ = group::add_member(tx, &source.realm, user, group.key.1, None, Provenance::Provisioning, by)?;
+        if let Some(group) = resolve_group(tx, &source.realm, name)? {
+            let _ = group::add_member(tx, &source.realm, user, group, None, Provenance::Provisioning, by)?;
         }
     }
     Ok(())

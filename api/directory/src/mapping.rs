@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use regex::Regex;
 use woad_fields::idm::{self, Kind, Setting};
 use woad_identity::group::GroupName;
+use woad_identity::references::parse_group_mapping;
 use woad_identity::text::one_line;
 use woad_identity::user::{Attribute, Managed, UserPatch, limits};
 
@@ -113,13 +114,6 @@ pub struct Mapping {
     group_map: BTreeMap<String, Vec<String>>,
 }
 
-/// The two sides of a line of `group_map`. Names there may have `=` in them; where ours has, ` = ` with blanks parts them.
-pub(crate) fn mapped(line: &str) -> Option<(&str, &str)> {
-    let (theirs, ours) = line.split_once(" = ").or_else(|| line.rsplit_once('='))?;
-    Some((theirs.trim(), ours.trim().trim_start_matches('/')))
-        .filter(|(theirs, ours)| !theirs.is_empty() && !ours.is_empty())
-}
-
 fn pairs<'a>(source: &'a Source, setting: &Setting) -> Result<Vec<(&'a str, &'a str)>, InvalidSetting> {
     let mut all: Vec<(&str, &str)> = Vec::new();
     for line in source.text(setting).lines() {
@@ -174,7 +168,7 @@ impl Mapping {
         let mut group_map: BTreeMap<String, Vec<String>> = BTreeMap::new();
         for line in source.text(idm::GROUP_MAP).lines() {
             let wrong = || InvalidSetting::new(idm::GROUP_MAP, format!("THEIRS=OURS in place of {line}"));
-            let (theirs, ours) = mapped(line).ok_or_else(wrong)?;
+            let (theirs, ours) = parse_group_mapping(line).ok_or_else(wrong)?;
             group_map.entry(theirs.to_owned()).or_default().push(ours.to_owned());
         }
         let attributes = pairs(source, idm::ATTRIBUTES)?.into_iter().map(|pair| attribute_rule(source, pair));

@@ -36,6 +36,12 @@ impl fmt::Debug for Source {
 }
 
 impl Source {
+    /// The same source with the current names of the groups in its settings, which are stored as ids.
+    pub(crate) fn with_group_names(mut self, read: &impl Read) -> Result<Self, Abort> {
+        domain::references::render_source(read, &self.realm, &mut self.values)?;
+        Ok(self)
+    }
+
     /// Without its secrets.
     pub(crate) fn of(stored: &Stored<IdentityManagers>) -> Result<Self, Abort> {
         let kind = Kind::ALL.into_iter().find(|kind| kind.name() == stored.row.kind);

@@ -63,7 +63,7 @@ pub struct Status {
 }
 
 fn of(read: &impl Read, realm: &Stored<Realms>, stored: &Stored<IdentityManagers>) -> Result<Status, Abort> {
-    let source = Source::of(stored)?;
+    let source = Source::of(stored)?.with_group_names(read)?;
     let settings = SETTINGS.iter().filter(|setting| source.has(setting) && setting.value != Type::Secret);
     let keys = keys::list(read, &source)?.into_iter().map(|Stored { key, row, .. }| Key {
         id: keys::id_of(&key.2),

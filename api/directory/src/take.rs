@@ -263,7 +263,10 @@ fn follow(
         notes.push(format!("the record is not changed: {refused}"));
     }
     let joined = match update.groups {
-        Some(placed) => groups::follow(tx, (&realm.key, id), placed, &mut managed.groups, notes, by)?,
+        Some(placed) => {
+            let retained = groups::retained(tx, source, said.groups.as_deref().unwrap_or_default(), &managed.groups)?;
+            groups::follow(tx, (&realm.key, id), &[placed, &retained].concat(), &mut managed.groups, notes, by)?
+        }
         None => groups::Followed::default(),
     };
     let now = people::get(tx, &realm.key, id)?.ok_or_else(|| Abort::corrupt("person"))?;

@@ -205,3 +205,44 @@ fn people_move_by_their_exact_name_and_keep_their_id() {
     assert_eq!(world.take_at("cloud", &of("anna"), NOW_MS).user, Some(ANNA));
     assert_eq!(world.groups(ANNA), ["cloud", "cloud/atlas"]);
 }
+
+fn rename(world: &World, name: &str, leaf: &str) -> Result<(), String> {
+    let patch = group::GroupPatch { name: Some(leaf.into()), ..group::GroupPatch::default() };
+    let renamed = world.memory.run(|tx| {
+        let id = woad_identity::domain::group::by_full_name(tx, &vo(), name)?.unwrap().key.1;
+        group::update(tx, &vo(), id, &patch, None, &Caller::system())
+    });
+    renamed.unwrap().map(drop).map_err(|error| error.to_string())
+}
+
+#[test]
+fn users_keep_their_groups_when_a_mapped_group_or_the_parent_is_renamed() {
+    let world = World::new();
+    local_group(&world, 1, "cms", None);
+    world.set(&[("group_map", "it=cms")]);
+    let sign_in = || world.groups(world.take(&mira(&json!({"groups": ["it", "ops"]}))).user.unwrap());
+    assert_eq!(sign_in(), ["cms", "staff", "staff/ops"]);
+    assert!(rename(&world, "staff/ops", "other").unwrap_err().contains("identity source staff"));
+    rename(&world, "cms", "cms2").unwrap();
+    rename(&world, "staff", "uni").unwrap();
+    local_group(&world, 2, "cms", None);
+    assert_eq!(sign_in(), ["cms2", "uni", "uni/ops"]);
+}
+
+#[test]
+fn an_unresolved_mapping_neither_removes_its_group_nor_keeps_others() {
+    let world = World::new();
+    local_group(&world, 1, "cms", None);
+    local_group(&world, 2, "admins", None);
+    world.set(&[("group_map", "it=cms\nroot=admins")]);
+    let sign_in = |groups: &[&str]| world.groups(world.take(&mira(&json!({ "groups": groups }))).user.unwrap());
+    sign_in(&["it", "root", "ops"]);
+    // As after a rename under release 0.3.
+    world.commit(|tx| {
+        let mut source = woad_identity::idm::list(tx, &vo()).unwrap().remove(0);
+        source.row.settings.insert("group_map".into(), "it=former\nroot=admins".into());
+        tx.put::<woad_identity::idm::IdentityManagers>(source.key, source.row).unwrap().unwrap();
+    });
+    assert_eq!(sign_in(&["it"]), ["cms"]);
+    assert!(sign_in(&[]).is_empty());
+}

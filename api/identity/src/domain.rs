@@ -67,6 +67,13 @@ pub mod group {
     pub use crate::people::group::manages::{manages, manages_any};
 }
 
+/// References between the objects of a realm.
+pub mod references {
+    pub use crate::references::cascade::cascade;
+    pub use crate::references::find::{blockers, unresolved};
+    pub use crate::references::settings::{bind_source, render_source, resolve_group};
+}
+
 /// Who has which role of an application.
 pub mod app_role {
     pub use crate::people::app_role::held::{given_to, of_groups};

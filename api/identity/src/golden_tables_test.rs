@@ -81,7 +81,7 @@ fn tables_of_authorization() {
         born: 1, starts_ms: 2, ends_ms: 3, by: vec![4], expires_ms: 5
     });
     record!(lines, policy_set::PolicySets, (vo(), id("wiki")), { version: 1 });
-    record!(lines, policy_set::PolicyVersions, (vo(), id("wiki"), 1), { files: named(1), at_ms: 2, policies: 3, tests: 4 });
+    record!(lines, policy_set::PolicyVersions, (vo(), id("wiki"), 1), { files: named(1), at_ms: 2, policies: 3, tests: 4, ..Default::default() });
     record!(lines, policy_set::PolicyFiles, (vo(), id("wiki"), text("a.cedar"), 1), { text: text("t") });
     record!(lines, receiver::Receivers, (vo(), text("crm")), {
         kind: text("k"), url: text("u"), events: vec![text("e")], application: text("a"), groups: vec![vec![5]], secret: vec![6],
@@ -137,4 +137,14 @@ fn limits_of_owners_and_paths() {
         block_parents: true, ..Default::default()
     });
     compare("tables-owners-and-paths.txt", &lines);
+}
+
+#[test]
+fn bindings_and_pending_events() {
+    let mut lines = String::new();
+    let file = policy_set::FileBindings { groups: [(text("g"), vec![1])].into(), roles: vec![text("r")] };
+    record!(lines, policy_set::PolicyVersions, (vo(), id("wiki"), 1), { bindings: [(text("f"), file)].into(), ..Default::default() });
+    record!(lines, crate::erasure::ErasureNotices, (vo(), USER), { subject: vec![1], expires_ms: 2 });
+    record!(lines, crate::expiry::ScheduledExpiries, (vo(), USER, crate::group::ROOT), { ends_ms: 1 });
+    compare("tables-bindings-and-events.txt", &lines);
 }

@@ -9,7 +9,7 @@ use crate::restore::lifecycle::{Lifecycle, OnExtract, OnRestore, OnScrub, TableL
 use crate::restore::restriction::{clients, groups, policies, realms, users};
 use crate::restore::{hold, latest, rewrite};
 use crate::{
-    app_role, audit, authorize, backchannel, client, code, consent, device, ending, erasure, exchange, factor,
+    app_role, audit, authorize, backchannel, client, code, consent, device, ending, erasure, exchange, expiry, factor,
     federation, figures, group, group_request, idm, imported, invitation, keys, last_use, letter_text, link,
     mail_count, organisation, outbox, password, pending, policy, policy_set, realm, realm_scope, receiver, refresh,
     refusal, registration, restore, review, role, rules, saml, session, settings, signin, token, user, voms,
@@ -209,6 +209,10 @@ tables! {
     // The leader counts the queues again within seconds.
     195 QUEUE_LIMITS: outbox::QueueLimits => Nobody, [RollBack], Omit, Unrelated;
     196 INCARNATION_TAGS: restore::IncarnationTags => Nobody, [RollBack], Keep, Unrelated;
+    // An erased user's id, encrypted, for two weeks.
+    197 ERASURE_NOTICES: erasure::ErasureNotices => Stays, [RollBack], Omit, Unrelated;
+    // Derived from accounts and memberships by the leader.
+    198 SCHEDULED_EXPIRIES: expiry::ScheduledExpiries => Removed(1, expiry::purge), [RollBack], Omit, OmittedForUsers;
 }
 
 /// Indexes that came to tables with records.
@@ -220,6 +224,7 @@ pub fn late_indexes() -> Vec<Fillable> {
         Fillable::of::<consent::ConsentsByClient>(),
         Fillable::of::<client::ClientsWithHomePage>(),
         Fillable::of::<outbox::MessagesByQueue>(),
+        Fillable::of::<factor::FactorsByCredential>(),
     ]
 }
 
@@ -250,6 +255,8 @@ pub(crate) const UNSETTLED_BY_STATE: IndexId = IndexId(136);
 pub(crate) const MESSAGE_BY_TOPIC: IndexId = IndexId(137);
 pub(crate) const MESSAGES_BY_QUEUE: IndexId = IndexId(180);
 pub(crate) const CLIENTS_BY_ROLE_AUDIENCE: IndexId = IndexId(181);
+pub(crate) const EXPIRIES_BY_TIME: IndexId = IndexId(182);
+pub(crate) const FACTORS_BY_CREDENTIAL: IndexId = IndexId(183);
 pub(crate) const REQUEST_BY_LINK: IndexId = IndexId(144);
 pub(crate) const REQUESTS_BY_STATUS: IndexId = IndexId(145);
 pub(crate) const REQUESTS_BY_ADDRESS: IndexId = IndexId(146);
@@ -312,3 +319,5 @@ pub(crate) const CLIENT_NOT_BEFORE: MarkerId = MarkerId(101);
 // 102 was a marker of grants, and is not used again.
 pub(crate) const USER_NOT_BEFORE: MarkerId = MarkerId(103);
 pub(crate) const CONSENT_NOT_BEFORE: MarkerId = MarkerId(104);
+pub(crate) const GROUP_NAMES_CHANGED: MarkerId = MarkerId(105);
+pub(crate) const POLICIES_SAVED: MarkerId = MarkerId(106);

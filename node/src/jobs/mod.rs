@@ -9,6 +9,7 @@ mod directories;
 mod ending_certificates;
 mod ending_memberships;
 mod erasures;
+mod expiries;
 mod fence;
 mod figures;
 mod group_remains;
@@ -23,6 +24,7 @@ mod notices;
 mod outbox;
 mod realm_steps;
 mod receivers;
+mod references;
 mod restore_drill;
 mod reviews;
 mod role_remains;
@@ -71,6 +73,8 @@ const JOBS: &[Declared] = &[
     declare::<receivers::Receivers>(),
     declare::<reviews::Reviews>(),
     declare::<role_remains::RoleRemains>(),
+    declare::<references::ReferenceMigration>(),
+    declare::<expiries::Expiries>(),
 ];
 
 /// A job of the node that leads. It is made anew each time that a node begins to lead, and knows nothing of earlier times

@@ -243,7 +243,7 @@ pub(crate) async fn create(call: Call<CreateGroup>) -> Result<Created<GroupView>
                 };
                 match group::create(tx, &realm, &NewGroup { parent, ..new.clone() }, &call.caller)?.into_inner() {
                     Ok(_) => Ok(()),
-                    Err(error) => Err(refused(error, call.see(tx, &realm)?, id, body)?.into()),
+                    Err(error) => Err(refused(&error, call.see(tx, &realm)?, id, body)?.into()),
                 }
             },
         )
@@ -267,12 +267,12 @@ fn no_parent(name: &str) -> Problem {
 /// The problem is `exists` only if the requested group itself exists: a group has the requested id and name, or the
 /// request has no id and a group has the name. With the id and another name it is another group, or was renamed.
 fn refused(
-    error: CreateGroupError,
+    error: &CreateGroupError,
     seen: Seen<'_, impl Read>,
     id: GroupId,
     body: &CreateGroup,
 ) -> Result<Problem, Abort> {
-    let refused = DomainError::from(error);
+    let refused = DomainError::from(error.clone());
     let is_same = |there: Stored<Groups>| there.key.1 == id;
     Ok(match error {
         CreateGroupError::NameTaken if body.id.is_none() => refused.with_code("exists"),

@@ -4,15 +4,13 @@ mod extract;
 mod superseded_dates;
 
 use std::collections::BTreeSet;
-use std::sync::Arc;
 
-use raft_store_core::memory::MemoryStore;
-use raft_store_core::{Read as _, Revision, Store, TxDecision, View};
+use raft_store_core::{Read as _, Revision, TxDecision, View};
 use serde_json::{Value, json};
 use woad_identity::Caller;
 use woad_identity::restore::{self, RestorePlan, Restored, ShippedEvent};
 
-use crate::testing::{Answer, World};
+use crate::testing::World;
 
 /// Requests that build the state at the restore point. Paths are below the realm.
 const SETUP: &str = r#"
@@ -155,46 +153,11 @@ fn changes() -> Vec<Change> {
 }
 
 impl World {
-    /// The id of the entry of a list that contains `text`.
-    async fn find_id(&self, list: &str, text: &str) -> String {
-        let answer = self.get(list).await.json();
-        let mut entries = answer.as_object().unwrap().values().filter_map(Value::as_array).flatten();
-        let id = &entries.find(|entry| entry.to_string().contains(text)).unwrap()["id"];
-        id.to_string().replace('"', "")
-    }
-
-    /// Sends `METHOD PATH [BODY]`. A last segment `~TEXT` stands for an id: see [`Self::find_id`].
-    async fn request(&self, line: &str) -> Answer {
-        let mut words = line.splitn(3, ' ');
-        let (method, path, body) = (words.next().unwrap(), words.next().unwrap(), words.next().unwrap_or_default());
-        let mut path = format!("/v1/realms/vo{}", path.trim_start_matches('.'));
-        if let Some((list, text)) = path.split_once("/~") {
-            path = format!("{list}/{}", self.find_id(list, text).await);
-        }
-        self.call(method, &path, &[], body).await
-    }
-
-    async fn run(&self, lines: &str) {
-        for line in lines.trim().lines() {
-            let answer = self.request(line).await;
-            assert!(answer.status.is_success(), "{line}: {}", answer.text);
-        }
-    }
-
     async fn has_access(&self, change: &Change) -> bool {
         let (path, text) = change.probe.split_once(' ').unwrap();
         let answer = self.request(&format!("GET {path}")).await;
         let shows = |text| answer.status.is_success() && answer.text.contains(text);
         text.strip_prefix('!').map_or_else(|| shows(text), |text| !shows(text))
-    }
-
-    /// A node with a copy of this state, whose next transaction has the revision `next`.
-    async fn fork(&self, next: Option<Revision>) -> Self {
-        let revision = self.store.look(|view| Ok(view.revision())).unwrap();
-        let memory = self.store.fork(next.unwrap_or(Revision(revision.0 + 1)));
-        let world = Self::over(&Store::new(Arc::<MemoryStore>::clone(&memory)), memory);
-        assert_eq!(world.post("/v1/cluster/init", "").await.status, 201);
-        world
     }
 
     /// Restores this state, with or without the audit events that lead to the `last` one.

@@ -2,8 +2,8 @@
 
 use raft_store_core::{Abort, Chain, Read as _, View};
 use serde_json::{Map, Value, json};
-use woad_identity::audit;
 use woad_identity::keys::KeyCache;
+use woad_identity::{UserId, audit, erasure};
 
 use super::progress::Target;
 use super::receiver::Kind;
@@ -24,6 +24,7 @@ impl Target {
             let (id, what) = (format!("evt_lost_{position}_{pruned}"), LOST.to_owned());
             return Ok(vec![Told {
                 position: pruned,
+                resume_after: pruned,
                 id,
                 at: view.now(),
                 what,
@@ -34,7 +35,26 @@ impl Target {
         }
         let mut events = view.audit_events(chain, position + 1, EVENTS_AT_ONCE)?;
         audit::complete(view, &Chain::Realm(chain.to_owned()), &mut events)?;
-        Ok(events.iter().map(Told::of).collect())
+        let mut all = Vec::new();
+        for event in events.iter().map(Told::of) {
+            all.extend(self.deletion_before(view, &event)?);
+            all.push(event);
+        }
+        Ok(all)
+    }
+
+    /// The `user.delete` that precedes an erasure, with the id that receivers know. The audit log has only the pseudonym.
+    fn deletion_before(&self, view: &View<'_>, event: &Told) -> Result<Option<Told>, Abort> {
+        let ("user.erase", Ok(pseudonym)) = (event.what.as_str(), UserId::parse(&event.object)) else {
+            return Ok(None);
+        };
+        Ok(erasure::former_id(view, &self.realm.key, pseudonym)?.map(|user| Told {
+            resume_after: event.position - 1,
+            id: format!("{}_delete", event.id),
+            what: "user.delete".to_owned(),
+            object: user.to_string(),
+            ..event.clone()
+        }))
     }
 
     /// What a webhook or a receiver of Shared Signals is sent of an event; `None`: nothing. The inner error says why nothing can be.

@@ -22,7 +22,7 @@ fn signal(event: &Told) -> Option<(&'static str, Value)> {
         (CREDENTIAL_CHANGE, json!({ "credential_type": credential, "change_type": change }))
     };
     Some(match event.what.as_str() {
-        "session.end" | "session.sign_out" | "user.end_access" | "user.suspend" | "user.delete" => {
+        "session.end" | "session.sign_out" | "user.end_access" | "user.suspend" | "user.expire" | "user.delete" => {
             (SESSION_REVOKED, json!({}))
         }
         "user.set_password" => change("password", "update"),

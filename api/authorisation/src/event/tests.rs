@@ -5,9 +5,10 @@ use std::time::Duration;
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
+use woad_identity::expiry::ExpiryCursor;
 use woad_identity::keys::KeyCache;
 use woad_identity::role::Holder::Person;
-use woad_identity::{UserId, group, outbox, password, user};
+use woad_identity::{UserId, erasure, group, outbox, password, user};
 use woad_test_realm::cheap_password;
 
 use super::scim::{Outcome, Pass, Wanted};
@@ -41,7 +42,7 @@ impl World {
         for event in self.memory.look(|view| target.events(view)).unwrap() {
             let message = self.memory.look(|view| target.message(view, &KeyCache::new(), &event)).unwrap().unwrap();
             bodies.extend(message.map(|message| message.body));
-            attempt.position = event.position;
+            attempt.position = event.resume_after;
         }
         assert!(self.attempted(&target, &attempt));
         bodies
@@ -238,4 +239,73 @@ fn every_webhook_is_told_of_a_restore() {
     let bodies = new.deliver();
     assert_eq!(types(&bodies), ["realm.restore"]);
     assert!(bodies[0].contains("\"point_ms\":"), "{bodies:?}");
+}
+
+#[test]
+fn an_erasure_is_delivered_as_a_deletion_with_the_id_that_the_receiver_knows() {
+    for fields in
+        [json!({ "url": URL, "events": ["user."] }), json!({ "kind": "ssf", "url": URL, "application": "wiki" })]
+    {
+        let (world, pseudonym) = (World::new(), UserId([77; 16]));
+        world.receiver(&fields).unwrap();
+        world.decided(|tx| erasure::erase(tx, &vo(), MIRA, pseudonym, &root()));
+        let events =
+            world.memory.look(|view| Target::open(view, &(vo(), "crm".to_owned()))?.unwrap().events(view)).unwrap();
+        let [.., deletion, erasure] = &events[..] else { panic!("{events:?}") };
+        assert!(deletion.resume_after < erasure.position, "a failure between the two must not skip the second");
+        let mut bodies = world.deliver();
+        if fields["kind"] == "ssf" {
+            bodies[0] = String::from_utf8(BASE64_URL_SAFE_NO_PAD.decode(bodies[0].split('.').nth(1).unwrap()).unwrap())
+                .unwrap();
+        } else {
+            assert_eq!(types(&bodies), ["user.delete", "user.erase"]);
+        }
+        assert!(bodies[0].contains(&MIRA.to_string()), "{bodies:?}");
+        world.pass(Duration::from_hours(14 * 24));
+        assert_eq!(world.memory.look(|view| erasure::former_id(view, &vo(), pseudonym)).unwrap(), None);
+    }
+}
+
+#[test]
+fn joining_lists_the_parent_groups_and_each_end_time_has_one_event() {
+    let world = World::new();
+    let (lab, sub, ends_ms) =
+        (world.group(1, "lab", None), world.group(2, "sub", Some(1)), woad_test_realm::NOW_MS + 60_000);
+    let run_job = |mut cursor: ExpiryCursor| {
+        while world.memory.look(|view| cursor.has_work(view, &vo())).unwrap() {
+            cursor = world.memory.run(|tx| cursor.step(tx, &vo(), &root())).unwrap();
+        }
+        cursor
+    };
+    let join = |user, group, ends_ms| {
+        let (span, by) = (Some(group::Span { starts_ms: 0, ends_ms }), user::Provenance::Administrator);
+        world.decided(|tx| group::add_member(tx, &vo(), user, group, span, by, &root()));
+    };
+    world.decided(|tx| user::set_end_time(tx, &vo(), BEN, Some(ends_ms), &root()));
+    world.receiver(&json!({ "url": URL, "events": ["user.", "group."] })).unwrap();
+    let cursor = run_job(ExpiryCursor::default());
+    join(MIRA, sub, ends_ms);
+    let joined: Value = serde_json::from_str(&world.deliver()[0]).unwrap();
+    assert_eq!(joined["data"]["joined"], json!([sub.to_string(), lab.to_string()]));
+    // More end times than one transaction takes. One is extended, and one is removed.
+    let crowd = world.crowd(60);
+    for user in &crowd {
+        join(*user, sub, ends_ms);
+    }
+    let cursor = run_job(cursor);
+    join(crowd[0], lab, 0);
+    world.decided(|tx| group::remove_member(tx, &vo(), crowd[1], lab, &root()));
+    run_job(cursor);
+    let deliver_all = || types(&(0..4).flat_map(|_| world.deliver()).collect::<Vec<_>>());
+    assert!(!deliver_all().iter().any(|kind| kind.as_str().unwrap().contains("expire")));
+    world.pass(Duration::from_mins(1));
+    // Each new leader starts without a cursor.
+    for expected in [[1, 2 * 61 - 3], [0, 0]] {
+        run_job(ExpiryCursor::default());
+        let sent = deliver_all();
+        assert_eq!(
+            ["user.expire", "group.expire_member"].map(|name| sent.iter().filter(|kind| *kind == name).count()),
+            expected
+        );
+    }
 }

@@ -6,8 +6,20 @@ use serde_json::{Map, Value, json};
 use woad_identity::audit::Said;
 
 /// The details of events that are passed on.
-const DETAILS: [&str; 11] =
-    ["user", "client", "role", "left", "parent", "session", "sid", "starts_ms", "ends_ms", "kind", "point_ms"];
+const DETAILS: [&str; 12] = [
+    "user",
+    "client",
+    "role",
+    "joined",
+    "left",
+    "parent",
+    "session",
+    "sid",
+    "starts_ms",
+    "ends_ms",
+    "kind",
+    "point_ms",
+];
 /// The name of the event that stands for those which retention has removed before they were sent.
 pub(super) const LOST: &str = "events.lost";
 /// The event that says that a restore has undone the events after `point_ms`. Every webhook gets it, whichever events it has chosen.
@@ -18,6 +30,8 @@ pub(super) const RESTORED: &str = "realm.restore";
 pub struct Told {
     /// Its number in the chain.
     pub position: u64,
+    /// The position of a subscription after this event is delivered. It is lower if another event follows for the same position.
+    pub resume_after: u64,
     /// The same at each attempt, and another for each event, also after a restore has given out positions again.
     pub(super) id: String,
     pub(super) at: Timestamp,
@@ -44,6 +58,7 @@ impl Told {
         let (position, at, id) = (event.number, event.stamp, format!("evt_{}_{}", event.index.0, event.number));
         let bare = Self {
             position,
+            resume_after: position,
             id,
             at,
             what: String::new(),

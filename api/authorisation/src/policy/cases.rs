@@ -6,6 +6,7 @@ use serde::Deserialize;
 use serde_json::{Map, Value};
 
 use super::engine::Engine;
+use super::named_users::NamedUsers;
 use super::question::{Question, Resource};
 use super::subject::Subject;
 use crate::refused::Refused;
@@ -20,6 +21,9 @@ struct Case {
     name: String,
     #[serde(default)]
     subject: Subject,
+    /// The other users whom the resource or the context names.
+    #[serde(default)]
+    users: Vec<Subject>,
     action: String,
     resource: Resource,
     #[serde(default)]
@@ -33,9 +37,10 @@ pub(super) fn run(files: &BTreeMap<String, String>, engine: &Engine) -> Result<V
     for (file, text) in files.iter().filter(|(name, _)| name.ends_with(CASES)) {
         let fault = |why: String| Refused::Policies(file.clone(), why);
         let cases: Vec<Case> = serde_json::from_str(text).map_err(|error| fault(error.to_string()))?;
-        for Case { name, subject, action, resource, context, decision } in cases {
+        for Case { name, subject, users, action, resource, context, decision } in cases {
             // A misspelt action is refused, too, and would pass for a ban that works.
-            let prepared = engine.prepare(&action, &resource, &context);
+            let prepared =
+                engine.prepare(&action, &resource, &context, &NamedUsers { subjects: users, ..NamedUsers::default() });
             let prepared = prepared.map_err(|no| {
                 fault(format!("the case {name:?} does not fit the schema: {:?} {}", no.reason, no.detail))
             })?;

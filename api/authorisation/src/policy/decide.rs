@@ -7,11 +7,11 @@ use woad_identity::app_role::{Catalogues, RoleName};
 use woad_identity::client::Clients;
 use woad_identity::policy_set::PolicySets;
 use woad_identity::token::VerifiedToken;
-use woad_identity::user::Users;
 use woad_identity::{UserId, access, domain};
 
-use super::engine::Engine;
+use super::engine::{Engine, Prepared};
 use super::files::Files;
+use super::named_users::{NamedUsers, UserMatch, find_user};
 use super::question::{No, Question, Reason, Resource};
 use super::subject::Subject;
 
@@ -101,17 +101,18 @@ impl Asker {
         Ok(Files::stored(read, &set.key.0, &set.key.1, set.row.version)?.map(|files| (set.revision, files)))
     }
 
-    /// A person by the `sub` that it knows, or by user name if it knows people by their own ids.
-    fn person(&self, read: &impl Read, id: &str) -> Result<Option<Stored<Users>>, Abort> {
-        match UserId::parse(id) {
-            Ok(subject) => domain::user::get(read, &self.key().0, domain::client::person(read, &self.0, subject)?),
-            Err(_) if self.0.row.pairwise_sector.is_empty() => domain::user::by_name(read, &self.key().0, id),
-            Err(_) => Ok(None),
-        }
+    fn prepare<'a>(
+        &self,
+        read: &impl Read,
+        engine: &'a Engine,
+        request: (&str, &Resource, &Map<String, Value>),
+    ) -> Result<Result<Prepared<'a>, No>, Abort> {
+        let (action, resource, context) = request;
+        Ok(engine.prepare(action, resource, context, &NamedUsers::load(read, &self.0, engine, request)?))
     }
 
     fn subject(&self, read: &impl Read, id: &str) -> Result<Result<Subject, Reason>, Abort> {
-        let Some(person) = self.person(read, id)? else { return Ok(Err(Reason::UnknownSubject)) };
+        let UserMatch::Found(person) = find_user(read, &self.0, id)? else { return Ok(Err(Reason::UnknownSubject)) };
         Ok(Subject::of(read, &self.0, &person)?.ok_or(Reason::InactiveSubject))
     }
 
@@ -147,7 +148,7 @@ impl Asker {
         person: &str,
         question: &Question,
     ) -> Result<Result<(), Denial>, Abort> {
-        let prepared = match engine.prepare(&question.action, &question.resource, &question.context) {
+        let prepared = match self.prepare(read, engine, question.parts())? {
             Ok(prepared) => prepared,
             Err(no) => return Ok(Err(no.into())),
         };
@@ -174,9 +175,16 @@ impl Asker {
         (resource, context): (&Resource, &Map<String, Value>),
     ) -> Result<Vec<String>, Abort> {
         let Ok(subject) = self.subject(read, person)? else { return Ok(Vec::new()) };
-        let may =
-            |action: &&str| engine.prepare(action, resource, context).is_ok_and(|ready| ready.decide(&subject).is_ok());
-        Ok(engine.actions_for(&resource.kind).filter(may).map(str::to_owned).collect())
+        let mut permitted = Vec::new();
+        for action in engine.actions_for(&resource.kind) {
+            if self
+                .prepare(read, engine, (action, resource, context))?
+                .is_ok_and(|ready| ready.decide(&subject).is_ok())
+            {
+                permitted.push(action.to_owned());
+            }
+        }
+        Ok(permitted)
     }
 
     /// One step of the search for those who may: at most `limit` of the people after the one whom it knows as `after`. Answers with
@@ -188,7 +196,7 @@ impl Asker {
         after: Option<UserId>,
         limit: usize,
     ) -> Result<(Vec<String>, Option<UserId>), Abort> {
-        let Ok(prepared) = engine.prepare(&question.action, &question.resource, &question.context) else {
+        let Ok(prepared) = self.prepare(view, engine, question.parts())? else {
             return Ok((Vec::new(), None));
         };
         let after = after.map(|subject| domain::client::person(view, &self.0, subject)).transpose()?;

@@ -6,11 +6,11 @@ use cedar_policy::{Effect, PolicySet};
 use raft_store_core::{Abort, Read as _, Table as _, View};
 use serde_json::Value;
 use woad_identity::app_role::Catalogues;
-use woad_identity::policy_set::PolicySets;
+use woad_identity::policy_set::{POLICIES, PolicySets};
 use woad_identity::role::Holder;
 use woad_identity::{GroupId, RealmId, UserId, domain};
 
-use super::engine::{MAX_DEPTH, POLICIES};
+use super::engine::MAX_DEPTH;
 use super::files::Files;
 
 /// The type and id of a Cedar entity.

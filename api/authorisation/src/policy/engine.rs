@@ -4,20 +4,22 @@ use std::collections::{BTreeMap, BTreeSet, HashMap, HashSet};
 
 use cedar_policy::{
     AuthorizationError, Authorizer, Context, Decision, Effect, Entities, Entity, EntityUid, Policy, PolicyId,
-    PolicySet, Request, ValidationMode, ValidationWarning, Validator,
+    PolicySet, Request, RestrictedExpression, ValidationMode, ValidationWarning, Validator,
 };
 use serde_json::{Map, Value};
+use woad_identity::policy_set::{POLICIES, entity_literals};
 
+use super::defects::Defect;
 use super::index::{Index, MOST_MENTIONED, Shelf, actions_of, resource_of};
+use super::lookups::Lookups;
+use super::named_users::NamedUsers;
 use super::place::located;
 use super::question::{No, Question, Reason, Resource};
 use super::schema::{Action, Schema};
 use super::subject::Subject;
-use super::value::{attributes, uid};
+use super::value::{attributes, resolved_uid, uid};
 use crate::refused::Refused;
 
-/// The ending of files with policies.
-pub(super) const POLICIES: &str = ".cedar";
 /// The ending of the schema's file.
 pub(super) const SCHEMA: &str = ".cedarschema";
 /// How deep an expression may be; each `&&` of a chain counts. Cedar recurses.
@@ -26,13 +28,19 @@ pub(super) const MAX_DEPTH: usize = 100;
 const PARENTS: &str = "parents";
 const MAX_PARENTS: usize = 100;
 
-/// See the module's documentation.
+/// The compiled policies of one client.
 #[derive(Debug)]
 pub struct Engine {
-    schema: Schema,
+    pub(super) schema: Schema,
     index: Index,
     /// By id.
     policies: BTreeMap<String, Policy>,
+    /// The ids of all `User` literals.
+    pub(super) user_literals: BTreeSet<String>,
+    /// Those whose attributes or groups a policy reads.
+    pub(super) read_users: BTreeSet<String>,
+    /// The policies that read data that Woad cannot supply.
+    pub(super) defects: Vec<Defect>,
 }
 
 /// A question as Cedar takes it, with the policies that can matter: ready to be asked about any person.
@@ -40,6 +48,8 @@ pub(crate) struct Prepared<'a> {
     engine: &'a Engine,
     action: &'a Action,
     resource: Entity,
+    /// The other users whom the request or a policy names.
+    users: HashMap<EntityUid, Entity>,
     context: Context,
     shelves: Vec<&'a Shelf>,
 }
@@ -77,15 +87,31 @@ impl Engine {
             return Err(Refused::Policies(second.clone(), format!("there is one schema, and that is {name}")));
         }
         let (schema, cedar) = Schema::parse(text).map_err(|why| Refused::Policies(name.to_owned(), why))?;
-        let (validator, mut engine) =
-            (Validator::new(cedar), Self { schema, index: Index::default(), policies: BTreeMap::new() });
+        let (validator, mut engine) = (
+            Validator::new(cedar),
+            Self {
+                schema,
+                index: Index::default(),
+                policies: BTreeMap::new(),
+                user_literals: BTreeSet::new(),
+                read_users: BTreeSet::new(),
+                defects: Vec::new(),
+            },
+        );
         for (name, text) in files.iter().filter(|(name, _)| name.ends_with(POLICIES)) {
+            engine
+                .user_literals
+                .extend(entity_literals(name, text).into_iter().filter(|one| one.kind == "User").map(|one| one.id));
             for policy in parse(name, text, &validator).map_err(|why| Refused::Policies(name.clone(), why))? {
                 let mut mentioned =
                     if policy.effect() == Effect::Permit { policy.entity_literals() } else { Vec::new() };
                 mentioned.retain(|uid| [&engine.schema.role, &engine.schema.group].contains(&uid.type_name()));
                 engine.index.add(&policy, &mentioned);
                 let id: &str = policy.id().as_ref();
+                let lookups =
+                    Lookups::find(&policy, &engine.schema).map_err(|why| Refused::Policies(name.clone(), why))?;
+                engine.read_users.extend(lookups.users);
+                engine.defects.extend(lookups.unavailable.iter().map(|data| Defect::unavailable(name, id, data)));
                 if let Some(other) = engine.policies.insert(id.to_owned(), policy.clone()) {
                     return Err(Refused::Policies(name.clone(), format!("two policies have the id {}", other.id())));
                 }
@@ -113,9 +139,7 @@ impl Engine {
         let mut found = BTreeSet::new();
         for policy in self.policies.values().filter(|policy| !texts.contains(&policy.to_string())) {
             let (named, resource) = (actions_of(policy), resource_of(policy));
-            let is_named =
-                |action: &Action| named.iter().any(|one| one.as_ref().is_none_or(|one| action.anchors.contains(one)));
-            for (name, action) in self.schema.actions.iter().filter(|(_, action)| is_named(action)) {
+            for (name, action) in self.schema.actions.iter().filter(|(_, action)| action.is_among(&named)) {
                 let resource =
                     resource.as_ref().map(|uid| (uid.type_name().to_string(), uid.id().unescaped().to_owned()));
                 found.extend(action.resource_types.iter().map(|kind| (name, kind, resource.clone())));
@@ -153,7 +177,11 @@ impl Engine {
         action: &str,
         resource: &Resource,
         context: &Map<String, Value>,
+        NamedUsers { aliases, subjects, ambiguous }: &NamedUsers,
     ) -> Result<Prepared<'_>, No> {
+        if let Some(id) = ambiguous {
+            return Err(No::invalid(format!("{id} is the subject of one user and the name of another")));
+        }
         let action = self.schema.actions.get(action).ok_or(Reason::UnknownAction)?;
         let declared =
             self.schema.entities.get(&resource.kind).filter(|_| action.resource_types.contains(&resource.kind));
@@ -161,36 +189,54 @@ impl Engine {
         let wrong = |place: &str, name: &str| {
             No::invalid(format!("{place}.{name} is not of the type that the schema declares"))
         };
-        let properties = attributes(shape, &resource.properties).map_err(|name| wrong("resource.properties", name))?;
-        let context = attributes(&action.context, context).map_err(|name| wrong("context", name))?;
+        let mut properties =
+            attributes(shape, &resource.properties, aliases).map_err(|name| wrong("resource.properties", name))?;
+        let context = attributes(&action.context, context, aliases).map_err(|name| wrong("context", name))?;
         let context = Context::from_pairs(context).map_err(|error| No::invalid(error.to_string()))?;
-        let parents = self.parents(resource).ok_or_else(|| {
+        let mut parents = self.parents(resource).ok_or_else(|| {
             No::invalid(format!("resource.properties.parents lists at most {MAX_PARENTS} entities, each with a type of the schema and an id"))
         })?;
         // The index would not see it if a resource put a group into a role.
         if [&self.schema.group, &self.schema.role].contains(&kind) && !parents.is_empty() {
             return Err(No::invalid("groups and roles have no parents".to_owned()));
         }
-        let own = uid(kind, &resource.id);
+        let (own, mut users) = (resolved_uid(kind, &resource.id, aliases), HashMap::new());
+        for subject in subjects {
+            let (id, stored, memberships) =
+                (uid(&self.schema.user, &subject.id), self.user_attributes(subject)?, self.user_parents(subject));
+            if id == own {
+                // Stored attributes replace the request's properties of the same name.
+                properties.extend(stored);
+                parents.extend(memberships);
+            } else {
+                users.insert(
+                    id.clone(),
+                    Entity::new(id, stored, memberships).map_err(|error| No::invalid(error.to_string()))?,
+                );
+            }
+        }
         let anchors: Vec<EntityUid> = parents.iter().chain([&own]).cloned().collect();
         let resource = Entity::new(own, properties.into_iter().collect(), parents.into_iter().collect());
         let resource = resource.map_err(|error| No::invalid(error.to_string()))?;
-        Ok(Prepared { engine: self, action, resource, context, shelves: self.index.shelves(&anchors, &action.anchors) })
+        Ok(Prepared {
+            engine: self,
+            action,
+            resource,
+            users,
+            context,
+            shelves: self.index.shelves(&anchors, &action.anchors),
+        })
     }
 
-    /// Whether somebody may.
-    pub(crate) fn permits(&self, subject: &Subject, question: &Question) -> bool {
-        self.prepare(&question.action, &question.resource, &question.context)
+    /// Whether the policies permit a request.
+    pub(crate) fn permits(&self, subject: &Subject, question: &Question, users: &NamedUsers) -> bool {
+        self.prepare(&question.action, &question.resource, &question.context, users)
             .is_ok_and(|ready| ready.decide(subject).is_ok())
     }
-}
 
-impl Prepared<'_> {
-    /// The person as an entity, and their anchors.
-    fn principal(&self, subject: &Subject, also: Option<&EntityUid>) -> Result<(Entity, Vec<EntityUid>), No> {
-        let schema = &self.engine.schema;
+    fn user_attributes(&self, subject: &Subject) -> Result<HashMap<String, RestrictedExpression>, No> {
         let mut known = HashMap::new();
-        for (name, kind) in schema.entities.get("User").into_iter().flat_map(|(_, shape)| shape) {
+        for (name, kind) in self.schema.entities.get("User").into_iter().flat_map(|(_, shape)| shape) {
             let Some(text) = (if name == "id" { Some(&subject.id) } else { subject.attributes.get(name) }) else {
                 continue;
             };
@@ -199,10 +245,21 @@ impl Prepared<'_> {
                 || No::invalid(format!("the person's attribute {name} is not of the type that the schema declares"));
             known.insert(name.clone(), kind.of_text(text).ok_or_else(wrong)?);
         }
-        let groups = subject.groups.iter().map(|name| uid(&schema.group, name));
-        let parents: HashSet<EntityUid> =
-            groups.chain(subject.roles.iter().map(|name| uid(&schema.role, name))).chain(also.cloned()).collect();
-        let own = uid(&schema.user, &subject.id);
+        Ok(known)
+    }
+
+    fn user_parents(&self, subject: &Subject) -> HashSet<EntityUid> {
+        let groups = subject.groups.iter().map(|name| uid(&self.schema.group, name));
+        groups.chain(subject.roles.iter().map(|name| uid(&self.schema.role, name))).collect()
+    }
+}
+
+impl Prepared<'_> {
+    /// The user as an entity, and their anchors.
+    fn principal(&self, subject: &Subject, also: Option<&EntityUid>) -> Result<(Entity, Vec<EntityUid>), No> {
+        let (known, mut parents) = (self.engine.user_attributes(subject)?, self.engine.user_parents(subject));
+        parents.extend(also.cloned());
+        let own = uid(&self.engine.schema.user, &subject.id);
         let anchors = parents.iter().chain([&own]).cloned().collect();
         Ok((Entity::new(own, known, parents).map_err(|error| No::invalid(error.to_string()))?, anchors))
     }
@@ -219,7 +276,9 @@ impl Prepared<'_> {
         }
         let entities =
             [principal, self.action.entity.clone()].into_iter().chain((who != what).then(|| self.resource.clone()));
-        let entities = Entities::from_entities(entities, None).map_err(|error| No::invalid(error.to_string()))?;
+        let others = self.users.iter().filter(|(id, _)| **id != who).map(|(_, user)| user.clone());
+        let entities =
+            Entities::from_entities(entities.chain(others), None).map_err(|error| No::invalid(error.to_string()))?;
         let request = Request::new(who, self.action.entity.uid(), what, self.context.clone(), None);
         let (request, authorizer) = (request.map_err(|error| No::invalid(error.to_string()))?, Authorizer::new());
         let (mut permitted, mut forbids, mut failed) = (false, BTreeSet::new(), BTreeSet::new());

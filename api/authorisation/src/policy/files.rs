@@ -4,18 +4,20 @@
 
 use std::collections::BTreeMap;
 
-use raft_store_core::{Abort, Read, Tx, View};
+use raft_store_core::{Abort, Read, Table as _, Tx, View};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use woad_identity::access::Right;
 use woad_identity::policy_set::{
-    KEPT_VERSIONS, PolicyFile, PolicyFiles, PolicySet, PolicySets, PolicyVersion, PolicyVersions,
+    self, BINDINGS_SINCE, FileBindings, KEPT_VERSIONS, POLICIES, PolicyFile, PolicyFiles, PolicySet, PolicySets,
+    PolicyVersion, PolicyVersions,
 };
 use woad_identity::{Caller, ClientId, RealmId, domain};
 
 use super::cases::{self, CASES};
-use super::engine::{Engine, POLICIES, SCHEMA};
+use super::defects::{REALM_TYPES, unknown_entities};
+use super::engine::{Engine, SCHEMA};
 use super::question::Question;
 use crate::find;
 use crate::refused::{Done, Refused};
@@ -38,6 +40,9 @@ pub struct Files {
     /// The version that wrote each.
     #[serde(skip)]
     written: BTreeMap<String, u64>,
+    /// The bindings of the stored texts. `files` has the current names of their groups.
+    #[serde(skip)]
+    bindings: BTreeMap<String, FileBindings>,
 }
 
 /// A change of a policy set.
@@ -87,12 +92,48 @@ impl Files {
         let Some(kept) = read.get::<PolicyVersions>(&(realm.clone(), client.clone(), version))? else {
             return Ok(None);
         };
-        let mut files = BTreeMap::new();
-        for (name, written) in &kept.row.files {
-            let file = read.get::<PolicyFiles>(&(realm.clone(), client.clone(), name.clone(), *written))?;
-            files.insert(name.clone(), file.ok_or_else(|| Abort::corrupt("file of a policy set"))?.row.text);
+        let bindings = policy_set::bindings(read, &kept)?;
+        let mut all = Self { version, files: BTreeMap::new(), written: kept.row.files, bindings };
+        for name in all.written.keys() {
+            let text = all.render(read, realm, client, name)?.ok_or_else(|| Abort::corrupt("file of a policy set"))?;
+            all.files.insert(name.clone(), text);
         }
-        Ok(Some(Self { version, files, written: kept.row.files }))
+        Ok(Some(all))
+    }
+
+    /// Reads the stored text of a file, with the current names of its groups.
+    fn render(
+        &self,
+        read: &impl Read,
+        realm: &RealmId,
+        client: &ClientId,
+        name: &str,
+    ) -> Result<Option<String>, Abort> {
+        let (Some(written), Some(bindings)) = (self.written.get(name), self.bindings.get(name)) else {
+            return Ok(None);
+        };
+        let file = read.get::<PolicyFiles>(&(realm.clone(), client.clone(), name.to_owned(), *written))?;
+        file.map(|file| bindings.render(read.unguarded(), realm, name, file.row.text)).transpose()
+    }
+
+    /// The version in force, which is empty if the client has no policies.
+    pub(super) fn current(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<Self, Abort> {
+        if read.level() < PolicySets::SINCE {
+            return Ok(Self::default());
+        }
+        Ok(Self::stored(read, realm, client, in_force(read, realm, client)?)?.unwrap_or_default())
+    }
+
+    /// The bindings to store with these files.
+    fn bind(&self, view: &View<'_>, realm: &RealmId) -> Result<BTreeMap<String, FileBindings>, Abort> {
+        let mut all = BTreeMap::new();
+        for (name, text) in self.files.iter().filter(|_| view.level() >= BINDINGS_SINCE) {
+            let stored = self.bindings.get(name).filter(|_| self.written.contains_key(name));
+            let mut bindings = stored.cloned().unwrap_or_else(|| FileBindings::unbound(name, text));
+            bindings.bind(view, realm)?;
+            all.insert(name.clone(), bindings);
+        }
+        Ok(all)
     }
 
     /// A version of a client's policy set; `None`: the one in force.
@@ -101,7 +142,7 @@ impl Files {
         let client = find::client(read, realm, client)?.key.1;
         match version {
             Some(version) => Ok(Self::stored(read, realm, &client, version)?.ok_or(Refused::NoVersion(version))?),
-            None => Ok(Self::stored(read, realm, &client, in_force(read, realm, &client)?)?.unwrap_or_default()),
+            None => Ok(Self::current(read, realm, &client)?),
         }
     }
 
@@ -161,6 +202,15 @@ impl Change {
             return Err(Refused::Limit(most, of));
         }
         let engine = after.compile()?;
+        if !engine.defects.is_empty() {
+            let known = before.compile().map(|engine| engine.defects).unwrap_or_default();
+            let is_changed = |file: &String| before.files.get(file) != after.files.get(file);
+            if let Some(defect) =
+                engine.defects.iter().find(|defect| is_changed(&defect.file) || !known.contains(defect))
+            {
+                return Err(defect.clone().into());
+            }
+        }
         let questions = cases::run(&after.files, &engine)?;
         Ok(Checked { before, after, engine, questions })
     }
@@ -169,19 +219,25 @@ impl Change {
 /// Puts a change into force, at every node with the next question. Answers with the version, which is the old one if nothing changes.
 pub fn save(tx: &mut Tx<'_>, realm: &RealmId, client: &str, checked: &Checked, caller: &Caller) -> Done<u64> {
     let allowed = find::may(tx, realm, caller, Right::Administer)?;
-    let (client, Checked { before, after, .. }) = (find::client(tx, realm, client)?.key.1, checked);
+    let (stored_client, Checked { before, after, .. }) = (find::client(tx, realm, client)?, checked);
+    let client = stored_client.key.1.clone();
     let old = in_force(tx, realm, &client)?;
-    // A client that was deleted and made anew meanwhile may be at the same number with other files.
-    let is_kept = |(name, written): (&String, &u64)| {
-        let file = tx.get::<PolicyFiles>(&(realm.clone(), client.clone(), name.clone(), *written))?;
-        Ok::<_, Abort>(file.map(|file| file.row.text).as_ref() == after.files.get(name))
-    };
-    if old != before.version || after.written.iter().map(is_kept).collect::<Result<Vec<_>, _>>()?.contains(&false) {
+    // The number does not change when a group is renamed, and may return when the client is deleted and created again.
+    let is_kept =
+        |name: &String| Ok::<_, Abort>(after.render(tx, realm, &client, name)?.as_ref() == after.files.get(name));
+    if old != before.version || after.written.keys().map(is_kept).collect::<Result<Vec<_>, _>>()?.contains(&false) {
         return Refused::Changed(old).stop();
     }
     if before.files == after.files {
         return Ok(old);
     }
+    for file in after.files.iter().filter(|(name, text)| before.files.get(*name) != Some(text)) {
+        if let Some(defect) = unknown_entities(tx, &stored_client, file, REALM_TYPES)?.into_iter().next() {
+            return Refused::from(defect).stop();
+        }
+    }
+    policy_set::guard_against_group_changes(tx, realm)?;
+    let bindings = after.bind(tx.unguarded(), realm)?;
     let (version, mut files) = (old + 1, after.written.clone());
     // None of these can fail with `Taken`: the tables have no unique index.
     for (name, text) in after.files.iter().filter(|(name, _)| !after.written.contains_key(*name)) {
@@ -192,7 +248,7 @@ pub fn save(tx: &mut Tx<'_>, realm: &RealmId, client: &str, checked: &Checked, c
         files.insert(name.clone(), version);
     }
     let (policies, tests) = (checked.engine.count() as u64, checked.questions.len() as u64);
-    let kept = PolicyVersion { files, at_ms: tx.now().0, policies, tests };
+    let kept = PolicyVersion { files, at_ms: tx.now().0, policies, tests, bindings };
     let _ = tx.put::<PolicyVersions>((realm.clone(), client.clone(), version), kept)?;
     let _ = tx.put::<PolicySets>((realm.clone(), client.clone()), PolicySet { version })?;
     tx.delete::<PolicyVersions>(&(realm.clone(), client.clone(), version.saturating_sub(KEPT_VERSIONS)))?;
@@ -233,7 +289,7 @@ pub fn versions(view: &View<'_>, realm: &RealmId, client: &str, caller: &Caller)
     find::may(view, realm, caller, Right::ReadRealm)?;
     let all = view.scan::<PolicyVersions>(&find::client(view, realm, client)?.key, None, usize::MAX)?;
     let shown = all.into_iter().rev().map(|kept| {
-        let PolicyVersion { files, at_ms, policies, tests } = kept.row;
+        let PolicyVersion { files, at_ms, policies, tests, .. } = kept.row;
         VersionView { version: kept.key.2, saved_ms: at_ms, policies, tests, files: files.into_keys().collect() }
     });
     Ok(shown.collect())

@@ -32,6 +32,13 @@ pub struct Question {
     pub context: Map<String, Value>,
 }
 
+impl Question {
+    /// The action, the resource and the context.
+    pub(crate) fn parts(&self) -> (&str, &Resource, &Map<String, Value>) {
+        (&self.action, &self.resource, &self.context)
+    }
+}
+
 /// Why the answer is no.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]

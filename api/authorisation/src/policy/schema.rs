@@ -1,6 +1,6 @@
 //! An application's schema: its actions, and the attributes of its resources and of people.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use cedar_policy::{
     Entity, EntityTypeName, EntityUid, RestrictedExpression, SchemaFragment, schema_str_to_json_with_resolved_types,
@@ -29,11 +29,19 @@ pub(super) struct Action {
     pub(super) context: Shape,
 }
 
-/// See the module's documentation.
+impl Action {
+    /// Whether a policy whose scope has these actions applies to it. `None` stands for any action.
+    pub(super) fn is_among(&self, named: &[Option<EntityUid>]) -> bool {
+        named.iter().any(|one| one.as_ref().is_none_or(|one| self.anchors.contains(one)))
+    }
+}
+
+/// The actions and entity types of one client.
 #[derive(Debug)]
 pub(super) struct Schema {
     pub(super) actions: BTreeMap<String, Action>,
     pub(super) entities: BTreeMap<String, (EntityTypeName, Shape)>,
+    pub(super) types_with_parents: BTreeSet<String>,
     pub(super) user: EntityTypeName,
     pub(super) group: EntityTypeName,
     pub(super) role: EntityTypeName,
@@ -104,9 +112,10 @@ impl Schema {
                 Some(Type::Record(shape)) => Ok::<_, String>(shape),
                 _ => Ok(Shape::new()),
             };
-        let mut entities = BTreeMap::new();
+        let (mut entities, mut types_with_parents) = (BTreeMap::new(), BTreeSet::new());
         for (name, declared) in members(json, "entityTypes") {
             entities.insert(name.clone(), (type_name(name)?, shape(declared.get("shape"))?));
+            types_with_parents.extend(declared.pointer("/memberOfTypes/0").map(|_| name.clone()));
         }
         let (all, kind) = (cedar.action_entities().map_err(|error| error.to_string())?, type_name("Action")?);
         let mut actions = BTreeMap::new();
@@ -119,7 +128,14 @@ impl Schema {
             actions.insert(name.clone(), Action { entity: entity.clone(), anchors, resource_types, context });
         }
         Ok((
-            Self { actions, entities, user: type_name("User")?, group: type_name("Group")?, role: type_name("Role")? },
+            Self {
+                actions,
+                entities,
+                types_with_parents,
+                user: type_name("User")?,
+                group: type_name("Group")?,
+                role: type_name("Role")?,
+            },
             cedar,
         ))
     }

@@ -30,9 +30,11 @@ impl Subject {
         client: &Stored<Clients>,
         person: &Stored<Users>,
     ) -> Result<Option<Self>, Abort> {
-        if !domain::user::may_act(read, person)? {
-            return Ok(None);
-        }
+        domain::user::may_act(read, person)?.then(|| Self::load(read, client, person)).transpose()
+    }
+
+    /// A user's attributes, groups and roles, whatever their status.
+    pub(super) fn load(read: &impl Read, client: &Stored<Clients>, person: &Stored<Users>) -> Result<Self, Abort> {
         let ((realm, id), row) = (&person.key, &person.row);
         // What people have written themselves gives no rights, and no attribute stands in for a name or an address.
         let own = Provenance::Themselves.stored();
@@ -42,11 +44,11 @@ impl Subject {
         let email = row.primary_email().filter(|email| email.verified || email.provenance != own);
         attributes.extend(email.map(|email| ("email".to_owned(), email.value.clone())));
         let held = Catalogues::new(read, realm).held_by(*id, &|application| application == client.key.1.as_str())?;
-        Ok(Some(Self {
+        Ok(Self {
             id: domain::client::subject(read, client, *id)?.to_string(),
             attributes,
             groups: domain::group::groups_of(read, realm, *id)?.into_iter().map(|group| group.full_name).collect(),
             roles: held.iter().map(|held| held.role.name().to_owned()).collect(),
-        }))
+        })
     }
 }

@@ -13,16 +13,16 @@ use crate::testing::{BEN, DENIED, MIRA, World, cells, refused, root, vo};
 const SCHEMA: &str = "entity Folder; entity Page in [Folder] { locked?: Bool };
     action read, edit appliesTo { principal: User, resource: Page };";
 const EDITORS: &str = r#"permit (principal in Role::"editor", action == Action::"edit", resource);"#;
-const ALL: &str = "permit (principal, action, resource);";
+pub(super) const ALL: &str = "permit (principal, action, resource);";
 
-fn change(files: &[(&str, &str)]) -> Change {
+pub(super) fn change(files: &[(&str, &str)]) -> Change {
     Change {
         files: files.iter().map(|&(name, text)| (name.to_owned(), Some(text.to_owned()))).collect(),
         ..Change::default()
     }
 }
 
-fn question(action: &str, properties: &Value) -> Question {
+pub(super) fn question(action: &str, properties: &Value) -> Question {
     let resource = json!({ "type": "Page", "id": "home", "properties": properties });
     serde_json::from_value(json!({ "action": action, "resource": resource })).unwrap()
 }
@@ -32,16 +32,16 @@ impl World {
         self.look(|view| Ok(change.check(Files::before(view, &vo(), "wiki", change, &root())?)?))
     }
 
-    fn apply(&self, change: &Change, caller: &Caller) -> Result<u64, String> {
+    pub(super) fn apply(&self, change: &Change, caller: &Caller) -> Result<u64, String> {
         let checked = self.checked(change)?;
         self.run(|tx| save(tx, &vo(), "wiki", &checked, caller))
     }
 
-    fn save(&self, schema: &str, policies: &str) -> Result<u64, String> {
+    pub(super) fn save(&self, schema: &str, policies: &str) -> Result<u64, String> {
         self.apply(&change(&[("wiki.cedarschema", schema), ("wiki.cedar", policies)]), &root())
     }
 
-    fn asking<T>(
+    pub(super) fn asking<T>(
         &self,
         ask: impl FnOnce(&raft_store_core::View<'_>, &Asker, &Engine) -> Result<T, raft_store_core::Abort>,
     ) -> T {
@@ -53,7 +53,7 @@ impl World {
     }
 
     /// `true`, or the refusal.
-    fn ask(&self, person: &str, question: &Question) -> Value {
+    pub(super) fn ask(&self, person: &str, question: &Question) -> Value {
         self.asking(|view, asker, engine| asker.decide(view, engine, person, question))
             .map_or_else(|no| json!(no), |()| json!(true))
     }
@@ -133,6 +133,7 @@ fn a_refusal_names_who_could_grant_and_roles_of_other_applications_count_for_not
 #[test]
 fn versions_are_kept_and_a_change_must_pass_the_test_cases() {
     let world = World::new();
+    world.define("wiki/editor", &[]);
     let case = json!([{ "name": "editors edit", "subject": { "roles": ["editor"] }, "action": "edit",
         "resource": { "type": "Page", "id": "home" }, "decision": true }]);
     let first = change(&[("wiki.cedarschema", SCHEMA), ("wiki.cedar", EDITORS), ("wiki.json", &case.to_string())]);
@@ -196,7 +197,8 @@ proptest! {
         let subject: Subject = serde_json::from_value(subject).unwrap();
         for action in ["read", "edit"] {
             let question = question(action, &json!({ "parents": [{ "type": "Folder", "id": name(facts[3], "f") }] }));
-            prop_assert_eq!(indexed.permits(&subject, &question), plain.permits(&subject, &question));
+            let users = NamedUsers::default();
+            prop_assert_eq!(indexed.permits(&subject, &question, &users), plain.permits(&subject, &question, &users));
         }
     }
 }

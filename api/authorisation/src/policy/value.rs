@@ -9,6 +9,9 @@ use serde_json::{Map, Value};
 /// Attributes by name.
 pub(super) type Shape = BTreeMap<String, Type>;
 
+/// The `sub` of each user whom a request specifies by user name.
+pub(super) type Aliases = BTreeMap<String, String>;
+
 /// A type that a schema declares.
 #[derive(Clone, Debug)]
 pub(super) enum Type {
@@ -27,24 +30,29 @@ pub(super) fn uid(kind: &EntityTypeName, id: &str) -> EntityUid {
     EntityUid::from_type_name_and_id(kind.clone(), EntityId::new(id))
 }
 
+/// The entity that a request means by this id.
+pub(super) fn resolved_uid(kind: &EntityTypeName, id: &str, aliases: &Aliases) -> EntityUid {
+    uid(kind, aliases.get(id).filter(|_| kind.basename() == "User").map_or(id, String::as_str))
+}
+
 pub(super) fn type_name(name: &str) -> Result<EntityTypeName, String> {
     EntityTypeName::from_str(name).map_err(|error| error.to_string())
 }
 
 impl Type {
     /// `None`: the value is of another type.
-    fn of_json(&self, value: &Value) -> Option<RestrictedExpression> {
+    fn of_json(&self, value: &Value, aliases: &Aliases) -> Option<RestrictedExpression> {
         Some(match self {
             Self::String => RestrictedExpression::new_string(value.as_str()?.to_owned()),
             Self::Long => RestrictedExpression::new_long(value.as_i64()?),
             Self::Bool => RestrictedExpression::new_bool(value.as_bool()?),
             Self::Set(of) => RestrictedExpression::new_set(
-                value.as_array()?.iter().map(|one| of.of_json(one)).collect::<Option<Vec<_>>>()?,
+                value.as_array()?.iter().map(|one| of.of_json(one, aliases)).collect::<Option<Vec<_>>>()?,
             ),
             Self::Record(shape) => {
-                RestrictedExpression::new_record(attributes(shape, value.as_object()?).ok()?).ok()?
+                RestrictedExpression::new_record(attributes(shape, value.as_object()?, aliases).ok()?).ok()?
             }
-            Self::Entity(kind) => RestrictedExpression::new_entity_uid(uid(kind, value.as_str()?)),
+            Self::Entity(kind) => RestrictedExpression::new_entity_uid(resolved_uid(kind, value.as_str()?, aliases)),
             Self::Extension(make) => make(value.as_str()?),
         })
     }
@@ -58,7 +66,9 @@ impl Type {
                 let all = text.split(',').map(str::trim).filter(|one| !one.is_empty()).map(|one| of.of_text(one));
                 all.collect::<Option<Vec<_>>>().map(RestrictedExpression::new_set)
             }
-            Self::String | Self::Record(_) | Self::Entity(_) | Self::Extension(_) => self.of_json(&text.into()),
+            Self::String | Self::Record(_) | Self::Entity(_) | Self::Extension(_) => {
+                self.of_json(&text.into(), &Aliases::new())
+            }
         }
     }
 }
@@ -67,8 +77,9 @@ impl Type {
 pub(super) fn attributes<'a>(
     shape: &'a Shape,
     given: &Map<String, Value>,
+    aliases: &Aliases,
 ) -> Result<Vec<(String, RestrictedExpression)>, &'a str> {
     let present =
         shape.iter().filter_map(|(name, kind)| Some((name, kind, given.get(name).filter(|value| !value.is_null())?)));
-    present.map(|(name, kind, value)| Ok((name.clone(), kind.of_json(value).ok_or(name.as_str())?))).collect()
+    present.map(|(name, kind, value)| Ok((name.clone(), kind.of_json(value, aliases).ok_or(name.as_str())?))).collect()
 }

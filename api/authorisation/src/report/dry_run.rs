@@ -11,7 +11,7 @@ use woad_identity::user::Users;
 use woad_identity::{Caller, RealmId, domain, realm};
 
 use super::table::{Columns, Report, Row, about, each_person};
-use crate::policy::{Checked, Engine, Question, Subject};
+use crate::policy::{Checked, Engine, NamedUsers, Question, Subject};
 use crate::refused::{Done, Refused};
 
 const COLUMNS: Columns = &["user_id", "user_name", "gains", "loses"];
@@ -84,7 +84,11 @@ impl PolicyTrial {
             let (mut gains, mut loses) = (Vec::new(), Vec::new());
             for question in &self.questions {
                 let words = || format!("{} {}:{}", question.action, question.resource.kind, question.resource.id);
-                match (self.before.permits(&subject, question), self.after.permits(&subject, question)) {
+                let permits = |engine: &Engine| {
+                    NamedUsers::load(view, &client, engine, question.parts())
+                        .map(|users| engine.permits(&subject, question, &users))
+                };
+                match (permits(&self.before)?, permits(&self.after)?) {
                     (false, true) => gains.push(words()),
                     (true, false) => loses.push(words()),
                     _ => {}

@@ -10,6 +10,7 @@ use woad_identity::user::Users;
 use woad_identity::{RealmId, domain, idm};
 
 use super::table::{Columns, Row, Step, each_person, each_record};
+use crate::policy::ineffective_policies;
 use crate::time::DAY_MS;
 
 /// The longest life that the WLCG profile allows an access token, s.
@@ -19,7 +20,7 @@ const OLD_SECRET_MS: u64 = 730 * DAY_MS;
 const USERS_CURSOR: &str = "users.";
 
 /// Each finding's code, what it means, and its cure.
-pub const WEAKNESSES: [(&str, &str, &str); 13] = [
+pub const WEAKNESSES: [(&str, &str, &str); 14] = [
     (
         "no-second-factor",
         "Administrators need no second factor.",
@@ -59,9 +60,14 @@ pub const WEAKNESSES: [(&str, &str, &str); 13] = [
         "List the clients that it calls: woadctl client update --role-audience.",
     ),
     (
-        "unknown-role-audience",
-        "It is allowed the roles of a client that does not exist.",
-        "Correct the list: woadctl client update --role-audience.",
+        "unresolved-reference",
+        "It refers to a group, role, client or identity source that does not exist.",
+        "Correct or remove the reference.",
+    ),
+    (
+        "ineffective-policy",
+        "A Cedar policy names an unknown user, or reads data that Woad cannot supply.",
+        "Correct the policy: a forbid of this kind denies nothing.",
     ),
     (
         "parents-open",
@@ -124,6 +130,9 @@ fn realm_rows(view: &View<'_>, realm: &Stored<Realms>) -> Result<Vec<Row>, Abort
         let found = [("parents-open", policy.row.fields()?.leaves_parents_open())];
         all.extend(rows(None, &format!("scope policy {}", policy.key.1), &found));
     }
+    for reference in domain::references::unresolved(view, &realm.key)? {
+        all.extend(rows(None, &format!("{reference}: {}", reference.target), &[("unresolved-reference", true)]));
+    }
     Ok(all)
 }
 
@@ -136,8 +145,14 @@ fn client_rows(view: &View<'_>, realm: &Realm, client: &Stored<Clients>) -> Resu
     let has_users = client.row.saml.is_none()
         && client.row.grant_types.len() > usize::from(client.row.may_use(GrantType::ClientCredentials));
     found.push(("all-roles", has_users && client.row.has_all_role_audiences()));
-    found.push(("unknown-role-audience", has_unknown_role_audience(view, &client.key.0, &client.row.role_audiences)?));
-    Ok(rows(Some(client.key.1.as_str()), &client.row.client_name, &found))
+    let id = client.key.1.as_str();
+    let mut all = rows(Some(id), &client.row.client_name, &found);
+    let is_unresolved = has_unknown_role_audience(view, &client.key.0, &client.row.role_audiences)?;
+    all.extend(rows(Some(id), &format!("client {id} (role_audiences)"), &[("unresolved-reference", is_unresolved)]));
+    for defect in ineffective_policies(view, client)? {
+        all.extend(rows(Some(id), &defect, &[("ineffective-policy", true)]));
+    }
+    Ok(all)
 }
 
 fn user_rows(view: &View<'_>, Stored { key: (realm, id), row, .. }: &Stored<Users>) -> Result<Vec<Row>, Abort> {

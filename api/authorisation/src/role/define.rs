@@ -8,6 +8,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use woad_identity::access::Right;
 use woad_identity::app_role::{AssignmentsOfGroups, Catalogue, Catalogues, Definition, RoleCatalogues, RoleName};
+use woad_identity::references::Target;
 use woad_identity::{Caller, RealmId, domain, text};
 
 use crate::find;
@@ -145,6 +146,9 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, role: &RoleName, caller: &Caller
     let old = catalogue.roles.remove(role.name()).ok_or_else(|| Refused::NoRole(role.to_string()))?;
     if old.needs_approval {
         by_operator(tx, realm, caller)?;
+    }
+    if let Some(referrers) = domain::references::blockers(tx, realm, &Target::Role(role.clone()))? {
+        return Refused::RoleInUse(referrers).stop();
     }
     store(tx, realm, role.application(), catalogue)?;
     Ok(domain::record(tx, &allowed, "app_role.delete", &role.to_string(), Value::Null)?)

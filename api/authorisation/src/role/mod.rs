@@ -5,6 +5,7 @@
 
 mod assign;
 mod define;
+mod holders;
 mod list;
 mod of_groups;
 
@@ -13,6 +14,7 @@ mod tests;
 
 pub use assign::{Granted, approve, grant, turn_down, withdraw};
 pub use define::{RoleFields, define, delete};
+pub use holders::direct_holders;
 pub use list::{ProposalView, RoleView, is_given, list, proposals};
 pub use of_groups::with_groups;
 pub use woad_identity::app_role::RoleName;

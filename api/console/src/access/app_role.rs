@@ -15,9 +15,11 @@ use woad_http::page::PageCall;
 use woad_http::page::PageFault;
 use woad_identity::access::Right;
 use woad_identity::group::Span;
+use woad_identity::references::Target;
 
 use super::app_roles::{LIST, fields, href, inputs};
 use crate::panel::{self, Button, Cell, Form, Panel, Part, cell_of, given, input, sent};
+use crate::referrers::DeletionNotice;
 
 const AT: &str = "/access/role";
 const DAY_MS: u64 = 86_400_000;
@@ -125,15 +127,15 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
             return visitor.tell(LIST, panel::outcome(lang, done)).await;
         }
         "delete" => {
+            let targets = Vec::from_iter(role::named(name).ok().map(Target::Role));
+            let notice = DeletionNotice::read(&visitor, Right::ReadRealm, &targets).await?;
+            if let Some(refusal) = notice.refusal {
+                return visitor.tell(&href(name), Outcome::bad(refusal)).await;
+            }
+            let effects: Vec<String> =
+                [lang.text("app-roles-delete-words")].into_iter().chain(notice.cascade).collect();
             let words = [lang.with("panel-delete-title", "name", name), lang.text("panel-delete")];
-            return panel::confirm(
-                &visitor,
-                (Place::Access, AT, href(name)),
-                words,
-                &[lang.text("app-roles-delete-words")],
-                name,
-            )
-            .await;
+            return panel::confirm(&visitor, (Place::Access, AT, href(name)), words, &effects, name).await;
         }
         _ => Err(Faults::none()),
     };

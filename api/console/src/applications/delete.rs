@@ -2,15 +2,19 @@
 
 use axum::response::Response;
 use woad_frame::error::PageError;
+use woad_frame::html::plain;
 use woad_frame::menu::Place;
 use woad_frame::outcome::Outcome;
 use woad_frame::question::Question;
 use woad_frame::visitor::Visitor;
 use woad_http::Services;
 use woad_http::page::PageCall;
+use woad_identity::access::Right;
 use woad_identity::client;
+use woad_identity::references::Target;
 
 use super::{concerned, gone, href, named};
+use crate::referrers::DeletionNotice;
 
 /// See the module's documentation.
 pub(super) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
@@ -18,9 +22,12 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     let (lang, id) = (visitor.lang(), named(&visitor)?);
     let about = concerned(&visitor, &id).await?;
     if !visitor.is_sure(&about.sure()) {
+        let notice = DeletionNotice::read(&visitor, Right::ManageClients, &[Target::Client(id.to_string())]).await?;
+        let mut words = about.words(lang, lang.text("applications-delete-words"));
+        words.extend(notice.cascade.as_deref().map(plain));
         let question = Question {
             title: lang.with("applications-delete-title", "name", about.name.as_str()),
-            words: about.words(lang, lang.text("applications-delete-words")),
+            words,
             submit: lang.text("applications-delete"),
             action: href(&id, "/delete"),
             sure: about.sure(),

@@ -16,6 +16,7 @@ use woad_identity::access::Right;
 use woad_identity::group::{Group, GroupPatch, UpdateGroupError, update};
 
 use super::{About, undone_by};
+use crate::referrers::name_error_key;
 
 pub(super) const NAME: &str = "name";
 /// People may write it in several lines; it is kept as one.
@@ -67,6 +68,7 @@ fn patch(form: &Form, group: &Group) -> Result<GroupPatch, Vec<Clash>> {
 pub(super) fn fault(error: UpdateGroupError) -> (&'static str, &'static str) {
     match error {
         UpdateGroupError::NameTaken => (NAME, "group-page-name-taken"),
+        UpdateGroupError::Name(error) => (NAME, name_error_key(&error)),
         UpdateGroupError::NameTooLong => (NAME, "group-page-name-long"),
         UpdateGroupError::TooManyBelow => (NAME, "group-page-name-below"),
         UpdateGroupError::Invalid(invalid) if invalid.field == "description" => {

@@ -18,9 +18,11 @@ use woad_identity::GroupId;
 use woad_identity::access::Right;
 use woad_identity::group::delete_with_members;
 use woad_identity::policy::Selector;
+use woad_identity::references::Target;
 
 use super::members::SMALL;
 use super::{About, href};
+use crate::referrers::DeletionNotice;
 
 /// Groups below that are deleted with one.
 const BELOW: usize = 100;
@@ -86,11 +88,16 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
     if goes.below.len() > BELOW {
         return visitor.tell(&about.href(), Outcome::bad(lang.counted("group-page-delete-first", BELOW))).await;
     }
+    let targets: Vec<Target> = goes.below.iter().copied().chain([about.id]).map(Target::Group).collect();
+    let notice = DeletionNotice::read(&visitor, Right::ManageGroup(about.id), &targets).await?;
+    if let Some(refusal) = notice.refusal {
+        return visitor.tell(&about.href(), Outcome::bad(refusal)).await;
+    }
     let sure = goes.sure();
     if visitor.only_shows() || !visitor.is_sure(&sure) {
         let question = Question {
             title: lang.with("group-page-delete-title", "group", about.full_name.as_str()),
-            words: goes.words(lang),
+            words: goes.words(lang).into_iter().chain(notice.cascade.as_deref().map(plain)).collect(),
             submit: lang.with("group-page-delete", "group", about.row.name.as_str()),
             action: format!("{}/delete", about.href()),
             sure,

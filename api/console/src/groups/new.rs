@@ -17,6 +17,7 @@ use woad_identity::text::trimmed;
 use super::change::{DESCRIPTION, NAME, description_input, in_one_line, name_input};
 use super::choose::{self, Chosen, Reach};
 use super::{change, here, href};
+use crate::referrers::name_error_key;
 
 /// The field for the group above.
 const PARENT: &str = "parent";
@@ -73,6 +74,7 @@ fn fault(error: CreateGroupError) -> (&'static str, &'static str) {
             (NAME, "group-page-name-taken")
         }
         CreateGroupError::NoSuchParent => (PARENT, "tree-unknown"),
+        CreateGroupError::Name(error) => (NAME, name_error_key(&error)),
         CreateGroupError::TooDeep | CreateGroupError::NameTooLong => (NAME, "group-page-name-long"),
         CreateGroupError::Invalid(invalid) => change::fault(UpdateGroupError::Invalid(invalid)),
     }

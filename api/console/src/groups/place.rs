@@ -17,6 +17,7 @@ use woad_identity::group::{MAX_MOVED_MEMBERS, MoveGroupError, set_parent};
 
 use super::choose::{self, Chosen, Reach};
 use super::{About, undone_by};
+use crate::referrers::name_error_key;
 
 /// The field for the group above.
 const PARENT: &str = "parent";
@@ -53,11 +54,12 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     draw(&visitor, &about, Faults::none()).await
 }
 
-const fn fault(error: MoveGroupError) -> &'static str {
+fn fault(error: MoveGroupError) -> &'static str {
     match error {
         MoveGroupError::NotFound | MoveGroupError::NoSuchParent => "tree-unknown",
         MoveGroupError::Cycle => "group-page-move-cycle",
         MoveGroupError::NameTaken => "group-page-name-taken",
+        MoveGroupError::Name(error) => name_error_key(&error),
         MoveGroupError::TooDeep | MoveGroupError::NameTooLong => "group-page-name-long",
         MoveGroupError::TooManyBelow => "group-page-move-below",
         MoveGroupError::TooManyMembers | MoveGroupError::TooManyMemberships | MoveGroupError::Member(_) => {

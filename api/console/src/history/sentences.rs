@@ -9,6 +9,7 @@ pub(super) const SENTENCES: &[(&str, &str, &[Part])] = &[
     ("user.delete", "history-user-delete", &[Person("")]),
     ("user.erase", "history-user-erase", &[Person("")]),
     ("user.erased", "history-user-erased", &[Person("")]),
+    ("user.expire", "history-user-expire", &[Person("")]),
     ("user.readmit", "history-user-readmit", &[Person("")]),
     ("user.update", "history-user-update", &[Person("")]),
     ("user.suspend", "history-user-suspend", &[Person("")]),
@@ -68,6 +69,7 @@ pub(super) const SENTENCES: &[(&str, &str, &[Part])] = &[
     // Groups.
     ("group.add_member", "history-group-add-member", &[Person("user"), Group("")]),
     ("group.remove_member", "history-group-remove-member", &[Person("user"), Group("")]),
+    ("group.expire_member", "history-group-expire-member", &[Person("user"), Group("")]),
     ("group.create", "history-group-create", &[Group("")]),
     ("group.delete", "history-group-delete", &[Text("name")]),
     ("group.update", "history-group-update", &[Group("")]),

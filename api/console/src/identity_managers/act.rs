@@ -12,11 +12,14 @@ use woad_frame::visitor::Visitor;
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_identity::ManagerId;
+use woad_identity::access::Right;
 use woad_identity::opaque::OpaqueToken;
+use woad_identity::references::Target;
 use woad_sources::trial;
 
 use super::show::{Brought, draw};
 use super::{LIST, asker, href, named};
+use crate::referrers::DeletionNotice;
 
 const ACT: &str = "act";
 const KEY: &str = "key";
@@ -107,9 +110,11 @@ pub(super) async fn act(services: Services, call: PageCall) -> Result<Response, 
             }
         }
         "delete" => {
+            let notice =
+                DeletionNotice::read(&visitor, Right::ReadRealm, &[Target::IdentitySource(id.to_string())]).await?;
             let words = [
                 lang.with("idm-delete-title", "name", manager.name.as_str()),
-                lang.text("idm-delete-words"),
+                [lang.text("idm-delete-words")].into_iter().chain(notice.cascade).collect::<Vec<_>>().join(" "),
                 lang.text("idm-delete"),
             ];
             return ask(&visitor, &manager, words, id.as_str()).await;

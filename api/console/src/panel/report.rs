@@ -71,6 +71,9 @@ const WEAKNESSES: &[(&str, [&str; 2])] = &[
     ("old-secret", ["weak-old-secret", "weak-old-secret-cure"]),
     ("power-by-secret", ["weak-power-by-secret", "weak-power-by-secret-cure"]),
     ("owner-exempt", ["weak-owner-exempt", "weak-owner-exempt-cure"]),
+    ("all-roles", ["weak-all-roles", "weak-all-roles-cure"]),
+    ("unresolved-reference", ["weak-unresolved-reference", "weak-unresolved-reference-cure"]),
+    ("ineffective-policy", ["weak-ineffective-policy", "weak-ineffective-policy-cure"]),
     ("parents-open", ["weak-parents-open", "weak-parents-open-cure"]),
     ("local-password", ["weak-local-password", "weak-local-password-cure"]),
 ];

@@ -6,7 +6,8 @@ use woad_frame::input::{Choice, Input, Typed};
 use woad_frame::text::Lang;
 use woad_identity::access::Right;
 use woad_identity::group::GroupWords;
-use woad_identity::realm::{RealmPatch, Realms, SettingsPatch};
+use woad_identity::realm::{Realm, RealmPatch, Realms, SettingsPatch};
+use woad_identity::references::with_group_names;
 
 use super::sheet::{Change, Refused};
 
@@ -43,10 +44,10 @@ pub(super) enum Kind {
 }
 
 /// All settings of a realm by their names, as a form has them.
-fn stored(realm: &Stored<Realms>) -> Result<Map<String, Value>, Abort> {
-    let all = serde_json::to_value(SettingsPatch::from(&realm.row.settings()?));
+fn stored(realm: &Realm) -> Result<Map<String, Value>, Abort> {
+    let all = serde_json::to_value(SettingsPatch::from(&realm.settings()?));
     let Ok(Value::Object(mut all)) = all else { return Err(Abort::corrupt("settings")) };
-    all.insert(NAME.to_owned(), realm.row.display_name.clone().into());
+    all.insert(NAME.to_owned(), realm.display_name.clone().into());
     Ok(all)
 }
 
@@ -99,7 +100,7 @@ impl Setting {
 
 /// The right that it takes to change these settings.
 pub(super) fn right(realm: &Stored<Realms>, settings: &[Setting]) -> Result<Right, Abort> {
-    let mut all = stored(realm)?;
+    let mut all = stored(&realm.row)?;
     all.retain(|name, _| name != NAME && settings.iter().any(|setting| setting.name == name));
     let named: SettingsPatch = serde_json::from_value(Value::Object(all)).map_err(|_| Abort::corrupt("settings"))?;
     Ok(named.right())
@@ -112,10 +113,7 @@ pub(super) fn inputs(
     realm: &Stored<Realms>,
     settings: &[Setting],
 ) -> Result<Vec<Input>, Abort> {
-    let mut all = stored(realm)?;
-    // These are stored by id.
-    let names = realm.row.second_factor_groups().full_names(read, &realm.key)?;
-    all.insert("second_factor_groups".to_owned(), names.join(", ").into());
+    let all = stored(&with_group_names(read, realm)?)?;
     let input = |setting: &Setting| {
         let now = text(all.get(setting.name));
         Input {

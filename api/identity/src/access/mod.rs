@@ -23,6 +23,7 @@
 
 mod audience;
 mod caller;
+mod client_owners;
 mod clients;
 mod enrolment;
 mod governance;
@@ -32,6 +33,7 @@ mod part;
 mod privileges;
 mod range;
 mod rank;
+mod references;
 mod right;
 mod role;
 mod seen;
@@ -58,6 +60,7 @@ use serde_json::Value;
 
 pub(crate) use audience::{may_carry_roles, requires_second_factor};
 pub use caller::{Caller, Who};
+pub(crate) use client_owners::{check_owner_update, check_sector, sector_host};
 pub use clients::can_request_decisions;
 pub(crate) use clients::{may_delete_roles_of, may_extend_client};
 pub use enrolment::{can_admit, can_label_new_user, is_invitation_authorized, joining_grants_roles, may_admit};
@@ -70,6 +73,7 @@ pub use privileges::is_privileged_user;
 pub(crate) use privileges::{is_privileged_client, privileges};
 pub use rank::manages_client;
 pub(crate) use rank::{Whose, at_least, may_manage, may_rename_group};
+pub(crate) use references::{can_delete_referenced_group, can_resolve_references};
 pub use right::Right;
 pub use seen::Seen;
 pub use several::which;

@@ -14,6 +14,7 @@ use crate::factor::{self, Factors};
 use crate::group::{self, GroupManagers, GroupOf, Groups, GroupsOfUser, MembersOfGroup, Membership, Memberships};
 use crate::ids::{ClientId, GroupId, RealmId, UserId};
 use crate::policy::{self, PolicyId, ScopePolicies};
+use crate::references::{Reference, Target, find};
 use crate::refresh::{self, LiveRefresh, RefreshFamilies};
 use crate::restore::{self, HeldEndDates, HeldRoleEnds, HeldStatus};
 use crate::role::{self, AnyRole, GivenRoles, Held, Holder, Role};
@@ -201,6 +202,11 @@ impl<R: Read> Seen<'_, R> {
     /// begun.
     pub fn memberships_of(self, user: UserId) -> Result<Vec<Stored<Memberships>>, Abort> {
         self.seen_of(group::memberships_of(self.read, self.realm, user)?, |one| (user, one.key.2))
+    }
+
+    /// Everything in the realm's configuration that refers to a target.
+    pub fn referrers(self, target: &Target) -> Result<Vec<Reference>, Abort> {
+        find::referrers(self.read, self.realm, target)
     }
 
     /// A user's membership in a group; `None` if the user is being deleted.

@@ -3,6 +3,7 @@
 
 pub mod audit;
 pub(crate) mod event;
+pub mod expiry;
 pub mod figures;
 pub mod outbox;
 pub mod receiver;

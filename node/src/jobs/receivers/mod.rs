@@ -101,5 +101,5 @@ async fn turn(work: &Work, key: &Key, passes: &mut Passes) -> Result<bool, Fence
     work.store().transact(&work.request(), |tx| event::advance(tx, &target, &attempt, random, &caller)).await?;
     // What was of no interest can wait for the next round, which saves writes in a busy realm.
     Ok(attempt.failure.is_none()
-        && (attempt.delivered != 0 || events.len() == event::EVENTS_AT_ONCE || passes.is_under_way()))
+        && (attempt.delivered != 0 || events.len() >= event::EVENTS_AT_ONCE || passes.is_under_way()))
 }

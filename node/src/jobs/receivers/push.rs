@@ -59,8 +59,8 @@ pub(super) async fn turn(work: &Work, target: &Target, events: &[Told]) -> Resul
                 break;
             }
         }
-        attempt.position = event.position;
-        if began.elapsed() >= TURN || work.is_over() {
+        attempt.position = event.resume_after;
+        if (began.elapsed() >= TURN && event.resume_after == event.position) || work.is_over() {
             break;
         }
     }

@@ -75,6 +75,7 @@ async fn delete(call: Call) -> Result<(), IamError> {
             Ok(()) => Ok(()),
             Err(DeleteGroupError::NotFound) => Err(not_found(&id.to_string()).into()),
             Err(DeleteGroupError::NotEmpty) => Err(IamError::bad("Group is not empty").into()),
+            Err(error @ DeleteGroupError::InUse(_)) => Err(IamError::bad(error.to_string()).into()),
         }
     });
     done.await.map(drop)

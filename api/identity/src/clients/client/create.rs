@@ -12,6 +12,8 @@ use crate::access::{self, Caller, Right, Whose};
 use crate::domain_error::{Class, Refusal};
 use crate::ids::{ClientId, RealmId, UserId};
 use crate::realm::Realms;
+use crate::references::Target;
+use crate::references::cascade::cascade;
 use crate::user::Users;
 use crate::{Decided, realm_scope, refuse};
 
@@ -82,6 +84,7 @@ pub fn create(
     let row = &created.client;
     access::at_least(tx, &realm.key, caller, Whose::Client(row))?;
     access::may_extend_client(tx, &realm.key, caller, None, row)?;
+    cascade(tx, &realm.key, &Target::Client(new.id.to_string()), caller)?;
     let changes = json!({"name": row.client_name, "scope": row.scope, "grant_types": new.fields.grant_types});
     allowed.record(tx, "client.create", new.id.as_str(), changes)?;
     Ok(TxDecision::Commit(Ok(created)))

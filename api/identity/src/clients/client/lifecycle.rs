@@ -14,6 +14,8 @@ use crate::domain_error::{Class, Refusal};
 use crate::ending;
 use crate::ids::{ClientId, RealmId};
 use crate::realm::Realms;
+use crate::references::Target;
+use crate::references::cascade::cascade;
 use crate::{Decided, policy_set, refuse};
 
 /// There is no such client.
@@ -145,7 +147,7 @@ pub fn set_active(
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> Decided<(), NoSuchClient> {
     let allowed = access::may_manage(tx, realm, caller, id)?;
     access::may_delete_roles_of(tx, realm, caller, id)?;
-    if !drop_client(tx, realm, id)? {
+    if !drop_client(tx, realm, id, caller)? {
         return refuse(NoSuchClient);
     }
     allowed.record(tx, "client.delete", id.as_str(), Value::Null)?;
@@ -198,7 +200,7 @@ pub fn rotate_secret(
 }
 
 /// Removes a client with its owners, and kills every token issued to it. Returns whether there was one.
-pub(crate) fn drop_client(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId) -> Result<bool, Abort> {
+pub(crate) fn drop_client(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> Result<bool, Abort> {
     let at = (realm.clone(), id.clone());
     let Some(old) = tx.get::<Clients>(&at)? else { return Ok(false) };
     tx.delete::<Clients>(&at)?;
@@ -207,6 +209,7 @@ pub(crate) fn drop_client(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId) -> Re
     tx.touch::<ClientNotBefore>(&at);
     registration::forget(tx, realm, id)?;
     // A later client of this id must inherit neither roles nor policies.
+    cascade(tx, realm, &Target::Client(id.to_string()), caller)?;
     policy_set::forget(tx, realm, id)?;
     role_audiences::remove_from_all(tx, realm, id)?;
     if tx.level() >= RoleCatalogues::SINCE {

@@ -8,7 +8,7 @@ use super::record::Client;
 /// While this list is locked, owners can only narrow it.
 pub(super) const SCOPE: &str = "scope";
 /// As [`SCOPE`].
-pub(super) const GRANT_TYPES: &str = "grant_types";
+pub(crate) const GRANT_TYPES: &str = "grant_types";
 
 /// Calls a macro with the other fields that can be locked. They have these names in the record, the patch and the metadata.
 macro_rules! with_lockable_fields {
@@ -76,6 +76,6 @@ pub(super) fn lock_changes(old: &Client, new: &mut Client) {
 }
 
 /// The first locked field that differs.
-pub(super) fn first_violation(old: &Client, new: &Client) -> Option<&'static str> {
+pub(crate) fn first_violation(old: &Client, new: &Client) -> Option<&'static str> {
     changed_fields(old, new).into_iter().find(|name| is_locked(old, name))
 }

@@ -41,8 +41,8 @@ pub struct InvalidClient {
 }
 
 impl InvalidClient {
-    pub(super) const LOCKED: &str = "an administrator has set it: send the current value, or leave it out";
-    pub(super) const OUTSIDE_SECTOR: &str = "https URLs on the host of the client's pairwise sector";
+    pub(crate) const LOCKED: &str = "an administrator has set it: send the current value, or leave it out";
+    pub(crate) const OUTSIDE_SECTOR: &str = "https URLs on the host of the client's pairwise sector";
 
     /// Whether the value is well-formed, but only an administrator can set it.
     #[must_use]

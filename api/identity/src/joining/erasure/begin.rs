@@ -4,6 +4,7 @@ use raft_store_core::{Abort, Read, Tx, TxDecision};
 use serde_json::Value;
 
 use super::mark::Marks;
+use super::notice;
 use super::record::{ErasedPeople, ErasedPerson, Traces};
 use crate::access::{self, Caller, Right};
 use crate::ids::{RealmId, UserId};
@@ -41,6 +42,7 @@ pub fn erase(
     if let Some(person) = &found {
         user::bury(tx, person)?;
     }
+    notice::store(tx, realm, id, called)?;
     allowed.record(tx, "user.erase", &called.to_string(), Value::Null)?;
     Ok(TxDecision::Commit(Ok(called)))
 }

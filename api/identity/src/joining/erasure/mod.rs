@@ -16,6 +16,7 @@ mod lookup;
 mod manager;
 mod mark;
 mod names;
+mod notice;
 mod readmit;
 mod record;
 mod search;
@@ -35,6 +36,7 @@ pub use again::{ErasedAgain, erase_again, erased_since};
 pub use begin::erase;
 pub(crate) use known::{Known, is_erased, is_identity_of_erased, is_name_of_erased, known};
 pub use lookup::{get, list};
+pub use notice::{ErasureNotices, former_id};
 pub use readmit::{ReadmitError, readmit};
 pub use record::{
     ErasedByMark, ErasedOfRealm, ErasedPeople, ErasedPerson, ErasedWithMark, ErasuresUnderWay, Removed, Traces,

@@ -7,11 +7,13 @@ use super::lookup::{chain, joined};
 use super::name::{
     GroupName, InvalidGroup, MAX_DEPTH, MAX_FULL_NAME, check_attributes, check_description, check_external_id,
 };
-use super::record::{Group, Groups, ROOT};
+use super::record::{Group, GroupByName, Groups, ROOT};
 use super::remains::GroupRemains;
 use crate::access::{self, Caller, Right};
 use crate::domain_error::{Class, Refusal};
 use crate::ids::{GroupId, ManagerId, RealmId};
+use crate::references::{self, GroupNameError};
+use crate::text::fold;
 use crate::user::{Attribute, Label, check_labels};
 use crate::{Decided, refuse};
 
@@ -53,7 +55,7 @@ impl Default for NewGroup {
 }
 
 /// Why no group was made.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CreateGroupError {
     /// A group has this id.
     #[error("the id is in use")]
@@ -64,6 +66,9 @@ pub enum CreateGroupError {
     /// A sibling has this name.
     #[error("a group with this name exists there")]
     NameTaken,
+    /// References to the name prevent it.
+    #[error(transparent)]
+    Name(GroupNameError),
     /// There is no such parent.
     #[error("no such parent group")]
     NoSuchParent,
@@ -84,6 +89,7 @@ impl Refusal for CreateGroupError {
             Self::IdInUse => (Class::Taken, "exists"),
             Self::BeingRemoved => (Class::Conflict, "being-removed"),
             Self::NameTaken => (Class::Taken, "name-taken"),
+            Self::Name(error) => error.kind(),
             Self::NoSuchParent => (Class::Unfit, "no-such-parent"),
             Self::TooDeep | Self::NameTooLong => (Class::Invalid, "invalid-group"),
             Self::Invalid(error) => error.kind(),
@@ -147,6 +153,11 @@ pub fn create(
         modified_ms: now,
         manager: new.manager.as_ref().map(ToString::to_string).unwrap_or_default(),
     };
+    if references::is_reserved(tx, realm, &row, caller)?
+        && tx.find::<GroupByName>(&(realm.clone(), new.parent.unwrap_or(ROOT), fold::group_name(&row.name)))?.is_none()
+    {
+        return refuse(CreateGroupError::Name(GroupNameError::Reserved));
+    }
     // The id was found free above, and the only unique index is the one on names.
     if tx.insert::<Groups>(at.clone(), row.clone())?.is_err() {
         return refuse(CreateGroupError::NameTaken);

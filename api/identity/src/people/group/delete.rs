@@ -1,13 +1,16 @@
 //! Deleting a group: only an empty one.
 
-use raft_store_core::{Abort, Read, Tx, TxDecision};
+use raft_store_core::{Abort, Read, Stored, Tx, TxDecision};
 use serde_json::json;
 
 use super::lookup::get;
 use super::record::{GroupManagers, Groups, ManagersOfGroup, MembersOfGroup, Subgroups};
-use crate::access::{self, Caller, Right, Whose};
+use crate::access::{self, Allowed, Caller, Right, Whose};
 use crate::domain_error::{Class, Refusal};
 use crate::ids::{GroupId, RealmId};
+use crate::references::cascade::cascade;
+use crate::references::find::blockers;
+use crate::references::{Referrers, Target};
 use crate::{Decided, app_role, organisation, refuse, role, user};
 
 /// Membership rows that are searched for a user who is not being deleted: each is one of the 1024 guards that a
@@ -15,7 +18,7 @@ use crate::{Decided, app_role, organisation, refuse, role, user};
 const MAX_GHOSTS: usize = 100;
 
 /// Why a group was not deleted.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum DeleteGroupError {
     /// There is no such group.
     #[error("no such group")]
@@ -23,6 +26,9 @@ pub enum DeleteGroupError {
     /// It has members or subgroups.
     #[error("the group is not empty")]
     NotEmpty,
+    /// Settings or policies refer to it.
+    #[error("the group is used by {0}: remove it there first")]
+    InUse(Referrers),
 }
 
 impl Refusal for DeleteGroupError {
@@ -30,6 +36,7 @@ impl Refusal for DeleteGroupError {
         match self {
             Self::NotFound => (Class::NotFound, "no-such-group"),
             Self::NotEmpty => (Class::Conflict, "not-empty"),
+            Self::InUse(_) => (Class::Conflict, "in-use"),
         }
     }
 }
@@ -46,13 +53,30 @@ pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: GroupId, caller: &Caller) ->
     if !tx.all::<Subgroups>(&at)?.is_empty() || has_members(tx, realm, id)? {
         return refuse(DeleteGroupError::NotEmpty);
     }
-    for manager in tx.all::<ManagersOfGroup>(&at)? {
+    remove(tx, &stored, caller, &allowed)
+}
+
+/// Deletes a group's record with everything that depends on it, except for memberships.
+pub(super) fn remove(
+    tx: &mut Tx<'_>,
+    stored: &Stored<Groups>,
+    caller: &Caller,
+    allowed: &Allowed<'_>,
+) -> Decided<(), DeleteGroupError> {
+    let (realm, id) = (&stored.key.0, stored.key.1);
+    if !access::can_delete_referenced_group(caller, &stored.row)
+        && let Some(referrers) = blockers(tx, realm, &Target::Group(id))?
+    {
+        return refuse(DeleteGroupError::InUse(referrers));
+    }
+    cascade(tx, realm, &Target::Group(id), caller)?;
+    for manager in tx.all::<ManagersOfGroup>(&stored.key)? {
         tx.delete::<GroupManagers>(&manager.key)?;
     }
     role::forget_group(tx, realm, id)?;
     app_role::forget_group(tx, realm, id)?;
     organisation::forget_group(tx, realm, id, caller)?;
-    tx.delete::<Groups>(&at)?;
+    tx.delete::<Groups>(&stored.key)?;
     allowed.record(tx, "group.delete", &id.to_string(), json!({ "name": stored.row.name }))?;
     Ok(TxDecision::Commit(Ok(())))
 }

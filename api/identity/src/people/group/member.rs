@@ -145,6 +145,7 @@ impl Joining {
         restore::keep_held_dates(tx, realm, user, &self.inherited_ends)?;
         let changes = json!({
             "user": user.to_string(),
+            "joined": self.new_groups.iter().map(ToString::to_string).collect::<Vec<_>>(),
             "starts_ms": self.span.starts_ms,
             "ends_ms": self.span.ends_ms,
         });

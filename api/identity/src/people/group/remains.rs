@@ -1,15 +1,14 @@
 //! Deleting a group that has members: one write deletes the group, and a job removes the memberships (store.md 4).
 
 use raft_store_core::{Abort, Read, Table, TableId, Tx, TxDecision, View};
-use serde_json::json;
 
-use super::delete::DeleteGroupError;
+use super::delete::{DeleteGroupError, remove};
 use super::lookup::get;
-use super::record::{GroupManagers, Groups, ManagersOfGroup, MembersOfGroup, Memberships, Subgroups};
+use super::record::{MembersOfGroup, Memberships, Subgroups};
 use crate::access::{self, Caller, Right, Whose};
 use crate::ids::{GroupId, RealmId};
 use crate::user::Purge;
-use crate::{Decided, app_role, organisation, refuse, role, tables};
+use crate::{Decided, refuse, tables};
 
 /// Memberships that one step removes: each is four mutations of the 1024 that a transaction may hold.
 const STEP: usize = 100;
@@ -52,18 +51,13 @@ pub fn delete_with_members(
     if !tx.all::<Subgroups>(&at)?.is_empty() {
         return refuse(DeleteGroupError::NotEmpty);
     }
-    for manager in tx.all::<ManagersOfGroup>(&at)? {
-        tx.delete::<GroupManagers>(&manager.key)?;
+    if let Err(error) = remove(tx, &stored, caller, &allowed)?.into_inner() {
+        return refuse(error);
     }
-    role::forget_group(tx, realm, id)?;
-    app_role::forget_group(tx, realm, id)?;
-    organisation::forget_group(tx, realm, id, caller)?;
-    tx.delete::<Groups>(&at)?;
     if !tx.all::<MembersOfGroup>(&at)?.is_empty() {
         // Cannot fail with `Taken`: the table has no unique index.
         let _ = tx.put::<GroupRemains>(at, Remains { deleted_ms: tx.now().0 })?;
     }
-    allowed.record(tx, "group.delete", &id.to_string(), json!({ "name": stored.row.name }))?;
     Ok(TxDecision::Commit(Ok(())))
 }
 

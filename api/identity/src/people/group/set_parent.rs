@@ -12,6 +12,7 @@ use super::record::{Groups, MembersOfGroup, Membership, Memberships, Subgroups};
 use crate::access::{self, Caller, Right, Whose};
 use crate::domain_error::{Class, Refusal};
 use crate::ids::{GroupId, RealmId, UserId};
+use crate::references::{self, GroupNameError};
 use crate::user::{self, Provenance};
 use crate::{Decided, refuse, restore};
 
@@ -25,7 +26,7 @@ pub const MAX_MOVED_MEMBERSHIPS: usize = 160;
 const MAX_TRIED: usize = 100;
 
 /// Why a group was not moved.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum MoveGroupError {
     /// There is no such group.
     #[error("no such group")]
@@ -39,6 +40,9 @@ pub enum MoveGroupError {
     /// A group there has its name.
     #[error("a group with this name exists there")]
     NameTaken,
+    /// References to the name prevent it.
+    #[error(transparent)]
+    Name(GroupNameError),
     /// More than [`MAX_DEPTH`] groups in a chain.
     #[error("more than {MAX_DEPTH} groups in a chain")]
     TooDeep,
@@ -66,6 +70,7 @@ impl Refusal for MoveGroupError {
             Self::NoSuchParent => (Class::Unfit, "no-such-parent"),
             Self::Cycle => (Class::Unfit, "cycle"),
             Self::NameTaken => (Class::Taken, "exists"),
+            Self::Name(error) => error.kind(),
             Self::TooDeep | Self::NameTooLong => (Class::Invalid, "invalid-group"),
             Self::TooManyBelow => (Class::Unfit, "too-many-groups"),
             Self::TooManyMembers | Self::TooManyMemberships => (Class::Unfit, "too-many-members"),
@@ -115,6 +120,9 @@ pub fn set_parent(
     let mut row = stored.row.clone();
     row.parent = parent.map(|parent| parent.0.to_vec()).unwrap_or_default();
     row.modified_ms = tx.now().0;
+    if let Err(error) = references::prepare_rename(tx, &stored, &row, caller)? {
+        return refuse(MoveGroupError::Name(error));
+    }
     // The only unique index is the one on names.
     if tx.put::<Groups>(stored.key.clone(), row.clone())?.is_err() {
         return refuse(MoveGroupError::NameTaken);

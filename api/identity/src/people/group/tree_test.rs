@@ -87,6 +87,7 @@ fn perform(world: &World, model: &mut Model, act: &Act) {
                     model.managers.retain(|(_, managed)| *managed != group);
                 }
                 Err(DeleteGroupError::NotEmpty) => assert!(members || below),
+                Err(DeleteGroupError::InUse(referrers)) => panic!("{referrers}"),
                 Err(DeleteGroupError::NotFound) => assert!(!model.parents.contains_key(&group)),
             }
         }

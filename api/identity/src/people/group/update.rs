@@ -9,6 +9,7 @@ use super::record::{Group, Groups, Subgroups};
 use crate::access::{self, Caller, Right};
 use crate::domain_error::{Class, Refusal};
 use crate::ids::{GroupId, RealmId};
+use crate::references::{self, GroupNameError};
 use crate::user::{Attribute, Label, check_labels};
 use crate::{Decided, refuse};
 
@@ -32,7 +33,7 @@ pub struct GroupPatch {
 }
 
 /// Why a group was not changed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum UpdateGroupError {
     /// There is no such group.
     #[error("no such group")]
@@ -43,6 +44,9 @@ pub enum UpdateGroupError {
     /// A sibling has this name.
     #[error("a group with this name exists there")]
     NameTaken,
+    /// References to the name prevent it.
+    #[error(transparent)]
+    Name(GroupNameError),
     /// Its full name, or that of a group below, would have more than [`MAX_FULL_NAME`] characters.
     #[error("a full name would have more than {MAX_FULL_NAME} characters")]
     NameTooLong,
@@ -60,6 +64,7 @@ impl Refusal for UpdateGroupError {
             Self::NotFound => (Class::NotFound, "no-such-group"),
             Self::Changed => (Class::Changed, "changed"),
             Self::NameTaken => (Class::Taken, "exists"),
+            Self::Name(error) => error.kind(),
             Self::NameTooLong | Self::TooManyBelow => (Class::Invalid, "invalid-group"),
             Self::Invalid(error) => error.kind(),
         }
@@ -104,6 +109,11 @@ pub fn update(
         if let Err(error) = fits(tx, realm, id, longer_by)? {
             return refuse(error);
         }
+    }
+    if row.name != stored.row.name
+        && let Err(error) = references::prepare_rename(tx, &stored, &row, caller)?
+    {
+        return refuse(UpdateGroupError::Name(error));
     }
     let changes = difference(&stored.row, &row);
     row.modified_ms = tx.now().0;

@@ -2,7 +2,7 @@
 
 use raft_store_core::{Abort, Read, Stored};
 
-use super::lookup::{by_full_name, full_name, get};
+use super::lookup::{by_full_name, get};
 use super::name::{GroupName, MAX_DEPTH, MAX_FULL_NAME};
 use super::record::Groups;
 use crate::ids::{GroupId, RealmId};
@@ -53,14 +53,6 @@ impl<'a> GroupWords<'a> {
             }
         }
         Ok((found, missing))
-    }
-
-    /// What those groups that exist are called now.
-    ///
-    /// # Errors
-    /// When storage fails.
-    pub fn full_names(&self, read: &impl Read, realm: &RealmId) -> Result<Vec<String>, Abort> {
-        self.find(read, realm)?.0.iter().filter_map(|group| full_name(read, realm, group.key.1).transpose()).collect()
     }
 }
 

@@ -11,6 +11,7 @@ use super::settings::{SettingFault, SettingsPatch};
 use crate::access::{self, Caller, Right};
 use crate::domain_error::{Class, Refusal};
 use crate::ids::RealmId;
+use crate::references::settings::bind_realm;
 use crate::text::{self, TextFault};
 use crate::{Decided, factor, last_use, refuse};
 
@@ -136,7 +137,8 @@ pub fn update(
     if settings != old {
         changed.push("settings");
         settings.write_to(&mut row);
-        if let Err(error) = settle_factor_rules(tx, &stored, &mut row)? {
+        bind_realm(tx, realm, &mut row)?;
+        if let Err(error) = check_factor_rules(tx, &stored, &row)? {
             return refuse(error);
         }
         last_use::begins(tx, realm, &old, &settings)?;
@@ -167,19 +169,18 @@ pub fn update(
     Ok(TxDecision::Commit(Ok(answer)))
 }
 
-/// Checks new rules about second factors, and writes their groups by id: whoever may rename a group must not end its rule so.
-fn settle_factor_rules(
+/// Checks new MFA rules.
+fn check_factor_rules(
     tx: &Tx<'_>,
     before: &Stored<Realms>,
-    row: &mut Realm,
+    row: &Realm,
 ) -> Result<Result<(), UpdateRealmError>, Abort> {
     if row.second_factor_groups != before.row.second_factor_groups {
-        let (groups, unknown) = row.second_factor_groups().find(tx, &before.key)?;
+        let (_, unknown) = row.second_factor_groups().find(tx, &before.key)?;
         if let Some(word) = unknown.first() {
             let must = format!("groups that exist, and there is no {word}");
             return Ok(Err(UpdateRealmError::Setting(SettingFault { name: "second_factor_groups", must })));
         }
-        row.second_factor_groups = groups.iter().map(|group| group.key.1.to_string()).collect::<Vec<_>>().join(", ");
     }
     let are_new = row.second_factor_for != before.row.second_factor_for
         || row.second_factor_groups != before.row.second_factor_groups;

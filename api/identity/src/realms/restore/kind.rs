@@ -178,6 +178,7 @@ const EVENTS: &[(&str, Effect)] = &[
     ("exchange_policy.delete", Listed),
     ("group.create", Harmless),
     ("group.delete", Listed),
+    ("group.expire_member", Harmless),
     ("group.grant_app_role", GivesBack(&[Kind::GroupAppRole])),
     ("group.grant_role", GivesBack(&[Kind::GroupRole])),
     ("group.move", Listed),
@@ -288,6 +289,7 @@ const EVENTS: &[(&str, Effect)] = &[
     // Who was erased is erased again: see `crate::erasure`.
     ("user.erase", Harmless),
     ("user.erased", Harmless),
+    ("user.expire", Harmless),
     ("user.end_access", Takes(&[Kind::UserTokens])),
     ("user.grant_app_role", GivesBack(&[Kind::AppRole])),
     ("user.grant_authority", GivesBack(&[Kind::Administrator, Kind::Reader])),

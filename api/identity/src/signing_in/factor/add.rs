@@ -5,6 +5,7 @@ use serde_json::json;
 
 use super::challenge;
 use super::check::plain;
+use super::credential_index::is_registered;
 use super::new_app::{NewApps, new_seed};
 use super::record::{App, Factors, Passkey, SecondFactors, get, put};
 use super::recovery::RecoveryCodes;
@@ -101,7 +102,7 @@ pub(crate) fn add_passkey(
     if text::check(&new.label, 0, MAX_LABEL).is_err() {
         return Ok(Err(NotAdded::Label));
     }
-    if known.iter().any(|one| one.id == passkey.id) {
+    if known.iter().any(|one| one.id == passkey.id) || is_registered(tx, &realm.key, &passkey.id)? {
         return Ok(Err(NotAdded::Known));
     }
     if known.len() >= MAX_PASSKEYS {

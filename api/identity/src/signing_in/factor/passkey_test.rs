@@ -99,6 +99,16 @@ fn a_person_has_each_passkey_once_and_at_most_ten() {
     assert_eq!(add(&device_of(ANNA, Algorithm::EdDsa)), Err(NotAdded::TooMany));
 }
 
+#[test]
+fn a_credential_id_belongs_to_one_user() {
+    let world = world();
+    let passkey = give_passkey(&world, ANNA, Algorithm::Es256);
+    assert_eq!(
+        try_to_add(&world, crate::UserId([99; 16]), passkey.create(&fresh_challenge(&world)), None),
+        Err(NotAdded::Known)
+    );
+}
+
 fn party() -> RelyingParty {
     RelyingParty { id: "vo.example.org".into(), origin: "https://vo.example.org".into() }
 }

@@ -4,6 +4,7 @@ use std::fmt;
 
 use raft_store_core::{Abort, Level, Read, Table, TableId, Tx};
 
+use super::credential_index::FactorsByCredential;
 use crate::ids::{RealmId, UserId};
 use crate::tables;
 
@@ -110,7 +111,7 @@ pub struct SecondFactors;
 impl Table for SecondFactors {
     type Key = (RealmId, UserId);
     type Row = Factors;
-    type Indexes = ();
+    type Indexes = (FactorsByCredential,);
     type Sets = ();
     const ID: TableId = tables::SECOND_FACTORS;
     const NAME: &'static str = "second factors";

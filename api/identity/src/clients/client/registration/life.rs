@@ -74,7 +74,7 @@ pub fn expire(tx: &mut Tx<'_>, clients: &[(RealmId, ClientId)], by: &Caller) -> 
     for at in clients {
         let ends = tx.get::<Registrations>(at)?.map_or(0, |stored| stored.row.ends_ms);
         if ends != 0 && ends <= tx.now().0 {
-            client::drop_client(tx, &at.0, &at.1)?;
+            client::drop_client(tx, &at.0, &at.1, by)?;
             gone.entry(&at.0).or_default().push(at.1.as_str());
         }
     }

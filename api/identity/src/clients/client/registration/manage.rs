@@ -197,8 +197,8 @@ pub fn remove(
         return refuse(refused);
     }
     access::may_delete_roles_of(tx, realm, caller, managed.id)?;
-    client::drop_client(tx, realm, managed.id)?;
     let by = actor(managed, caller);
+    client::drop_client(tx, realm, managed.id, &by)?;
     Allowed::proven(realm, &by).record(tx, "client.delete", managed.id.as_str(), Value::Null)?;
     Ok(TxDecision::Commit(Ok(())))
 }

@@ -4,8 +4,9 @@ use raft_store_core::{Abort, Level};
 use serde::Deserialize;
 use serde_json::Value;
 
+use super::RegistrationError;
 use super::scopes::{self, Chosen};
-use super::{RegistrationError, sector};
+use crate::access::sector_host;
 use crate::client::{
     AuthMethod, Client, ClientPatch, GrantType, InvalidClient, ResponseType, SIGNED_USERINFO_SINCE, locks, uris,
 };
@@ -169,7 +170,7 @@ impl Metadata {
                 "left out: an operator gives a client another sector than its host",
             );
         }
-        let mut hosts = self.redirect_uris.iter().flatten().map(|uri| sector::host(uri));
+        let mut hosts = self.redirect_uris.iter().flatten().map(|uri| sector_host(uri));
         match hosts.next().flatten() {
             Some(first) if hosts.all(|other| other.as_ref() == Some(&first)) => Ok(Some(first)),
             _ => invalid("subject_type", "pairwise only where all redirect URIs are https addresses of one host"),

@@ -3,6 +3,7 @@
 use raft_store_core::{Abort, Level, Read, Stored};
 
 use super::{owner, scopes};
+use crate::access;
 use crate::client::{Client, ClientPatch, Clients, InvalidClient, locks};
 use crate::realm::Realm;
 use crate::realm_scope::KnownScope;
@@ -19,10 +20,8 @@ pub(super) fn record_owner_update(
     new: &mut Client,
 ) -> Result<Result<(), InvalidClient>, Abort> {
     let (held, gains_own_tokens) = (new.scopes()?, new.acts_for_itself() && !old.acts_for_itself());
-    // An administrator granted these scopes for tokens about users, whose own roles and policies limit them.
-    if gains_own_tokens && !scopes::are_offered(realm, known, &held)? {
-        let why = "only an administrator can add client_credentials to a client with scopes that are not open to registration";
-        return Ok(Err(InvalidClient { field: locks::GRANT_TYPES, why }));
+    if let Err(invalid) = access::check_owner_update(old, new, scopes::are_offered(realm, known, &held)?) {
+        return Ok(Err(invalid));
     }
     if read.level() >= SINCE {
         let exempt = if gains_own_tokens { ScopeList::default() } else { old.scopes_by_origin()?.1 };
@@ -33,8 +32,7 @@ pub(super) fn record_owner_update(
             new.status_changed_revision = read.revision().0;
         }
     }
-    Ok(locks::first_violation(old, new)
-        .map_or(Ok(()), |field| Err(InvalidClient { field, why: InvalidClient::LOCKED })))
+    Ok(Ok(()))
 }
 
 /// Notes an administrator's update in `new`, unless `patch` sets the locks or the owners' scopes itself.

@@ -107,6 +107,7 @@ types! {
     "user.delete" "AccountRemovedEvent" ACCOUNT Account "Removed account for user {account}",
     "user.erase" "AccountErasedEvent" ACCOUNT Account "Data of a user is erased, who is called {account} from now on",
     "user.erased" "AccountErasureEndedEvent" ACCOUNT Account "Nothing is left of user {account}",
+    "user.expire" "AccountExpiredEvent" ACCOUNT Account "Account of user {account} reached its end time",
     "user.readmit" "AccountReadmittedEvent" ACCOUNT Account "The erased user {account} may return",
     "user.update" "AccountReplacedEvent" ACCOUNT Replaced "Account of user {account} updated",
     "user.suspend" "AccountDisabledEvent" ACCOUNT Account "Account {account} disabled",
@@ -187,6 +188,7 @@ types! {
     "group.move" "GroupMovedEvent" GROUP Group "Group moved: it is {group} now",
     "group.add_manager" "GroupManagerAddedEvent" GROUP Manager "User {account} manages group {group}",
     "group.remove_manager" "GroupManagerRemovedEvent" GROUP Manager "User {account} no longer manages group {group}",
+    "group.expire_member" "GroupMembershipExpiredEvent" GROUP Manager "Membership of user {account} in group {group} expired",
     "group.grant_role" "GroupRoleAddedEvent" GROUP Group "Role added to group {group}",
     "group.withdraw_role" "GroupRoleRemovedEvent" GROUP Group "Role removed from group {group}",
 

@@ -1,4 +1,4 @@
-//! The records of an application's Cedar policies. What they mean is in `woad-authorisation`.
+//! The stored records of a client's Cedar policies.
 
 use std::collections::BTreeMap;
 
@@ -47,6 +47,20 @@ pub struct PolicyVersion {
     /// How many test cases.
     #[prost(uint64, tag = "4")]
     pub tests: u64,
+    /// The groups and roles in each file. Empty for a version from before level 4, until it is migrated.
+    #[prost(btree_map = "string, message", tag = "5")]
+    pub bindings: BTreeMap<String, FileBindings>,
+}
+
+/// The groups and roles that one file names.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct FileBindings {
+    /// The id of each group, by its name in the stored text. Empty if no group had that name.
+    #[prost(btree_map = "string, bytes", tag = "1")]
+    pub groups: BTreeMap<String, Vec<u8>>,
+    /// Roles of the client. A role cannot be renamed, so its name identifies it.
+    #[prost(string, repeated, tag = "2")]
+    pub roles: Vec<String>,
 }
 
 /// Versions by realm, client and number.

@@ -1,0 +1,108 @@
+//! The users other than the principal whom a request or a policy names, such as a document's author.
+
+use std::collections::BTreeMap;
+
+use raft_store_core::{Abort, Read, Stored};
+use serde_json::{Map, Value};
+use woad_identity::client::Clients;
+use woad_identity::user::Users;
+use woad_identity::{UserId, domain};
+
+use super::engine::Engine;
+use super::question::Resource;
+use super::subject::Subject;
+use super::value::{Aliases, Shape, Type};
+
+/// The result of looking up a user by `sub` or user name.
+pub(super) enum UserMatch {
+    Found(Box<Stored<Users>>),
+    Unknown,
+    /// The text is one user's `sub` and another user's name.
+    Ambiguous,
+}
+
+/// Finds a user by the `sub` that the client knows. Unless its subjects are pairwise, the user name works too.
+pub(super) fn find_user(read: &impl Read, client: &Stored<Clients>, id: &str) -> Result<UserMatch, Abort> {
+    let realm = &client.key.0;
+    let by_name = if client.row.pairwise_sector.is_empty() { domain::user::by_name(read, realm, id)? } else { None };
+    let by_subject = match UserId::parse(id) {
+        Ok(subject) => domain::user::get(read, realm, domain::client::person(read, client, subject)?)?,
+        Err(_) => return Ok(by_name.map(Box::new).map_or(UserMatch::Unknown, UserMatch::Found)),
+    };
+    Ok(match (by_subject, by_name) {
+        (Some(one), Some(other)) if one.key != other.key => UserMatch::Ambiguous,
+        (user, _) => user.map(Box::new).map_or(UserMatch::Unknown, UserMatch::Found),
+    })
+}
+
+/// The ids of users, each with whether a policy can read the user. Members of a set can only be compared.
+#[derive(Default)]
+struct Mentions<'a>(BTreeMap<&'a str, bool>);
+
+impl<'a> Mentions<'a> {
+    fn add_record(&mut self, shape: &Shape, record: &'a Map<String, Value>, is_readable: bool) {
+        for (kind, value) in shape.iter().filter_map(|(name, kind)| Some((kind, record.get(name)?))) {
+            self.add_value(kind, value, is_readable);
+        }
+    }
+
+    fn add_value(&mut self, kind: &Type, value: &'a Value, is_readable: bool) {
+        match (kind, value) {
+            (Type::Entity(kind), Value::String(id)) if kind.basename() == "User" => {
+                *self.0.entry(id).or_default() |= is_readable;
+            }
+            (Type::Set(kind), Value::Array(all)) => all.iter().for_each(|one| self.add_value(kind, one, false)),
+            (Type::Record(shape), Value::Object(record)) => self.add_record(shape, record, is_readable),
+            _ => {}
+        }
+    }
+}
+
+/// The named users of one request. An unknown user has no groups, roles or attributes.
+#[derive(Default)]
+pub(crate) struct NamedUsers {
+    pub(super) aliases: Aliases,
+    pub(super) subjects: Vec<Subject>,
+    /// An id that matches two users.
+    pub(super) ambiguous: Option<String>,
+}
+
+impl NamedUsers {
+    /// Loads them, whatever their status: a suspended author is still in their groups.
+    pub(crate) fn load(
+        read: &impl Read,
+        client: &Stored<Clients>,
+        engine: &Engine,
+        (action, resource, context): (&str, &Resource, &Map<String, Value>),
+    ) -> Result<Self, Abort> {
+        let mut mentions = Mentions(engine.read_users.iter().map(|id| (id.as_str(), true)).collect());
+        if let (Some(action), Some((_, shape))) =
+            (engine.schema.actions.get(action), engine.schema.entities.get(&resource.kind))
+        {
+            mentions.add_record(shape, &resource.properties, true);
+            mentions.add_record(&action.context, context, true);
+        }
+        mentions.0.extend((resource.kind == "User").then_some((resource.id.as_str(), true)));
+        let mut users = Self::default();
+        for (id, is_readable) in mentions.0 {
+            match find_user(read, client, id)? {
+                UserMatch::Unknown => {}
+                UserMatch::Ambiguous => users.ambiguous = Some(id.to_owned()),
+                UserMatch::Found(user) => {
+                    // A policy from 0.3 may compare a property with a user name, and must still match.
+                    let is_literal = engine.user_literals.contains(id);
+                    let subject = if is_literal {
+                        id.to_owned()
+                    } else {
+                        domain::client::subject(read, client, user.key.1)?.to_string()
+                    };
+                    if is_readable {
+                        users.subjects.push(Subject { id: subject.clone(), ..Subject::load(read, client, &user)? });
+                    }
+                    users.aliases.insert(id.to_owned(), subject);
+                }
+            }
+        }
+        Ok(users)
+    }
+}

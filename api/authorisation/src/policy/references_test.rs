@@ -1,0 +1,163 @@
+//! Groups, roles and users in policies and requests.
+
+use raft_store_core::Read as _;
+use serde_json::{Value, json};
+use woad_identity::group::{self, GroupPatch, NewGroup};
+use woad_identity::policy_set::{PolicyFile, PolicyFiles, PolicyVersions};
+use woad_identity::step::Step as _;
+use woad_identity::user::Users;
+use woad_identity::{Caller, ClientId, GroupId};
+
+use super::tests::{ALL, change, question};
+use super::*;
+use crate::testing::{BEN, MIRA, World, cells, refused, root, vo};
+
+const SCHEMA: &str = "entity Drive; entity Folder in [Drive] { open: Bool };
+    entity User in [Group, Role] { userName: String, email?: String, boss?: User };
+    entity Page in [Folder] { author: User, readers: Set<User>, folder: Folder, drive: Drive } tags String;
+    action read appliesTo { principal: User, resource: [Page], context: { via?: { by: User } } };
+    action view appliesTo { principal: User, resource: User };";
+
+fn forbid(condition: &str) -> String {
+    format!("{ALL}\nforbid (principal, action == Action::\"read\", resource) when {{ {condition} }};")
+}
+
+impl World {
+    fn rename(&self, id: GroupId, name: &str, caller: &Caller) -> Result<(), String> {
+        let patch = GroupPatch { name: Some(name.into()), ..GroupPatch::default() };
+        self.run(|tx| group::update(tx, &vo(), id, &patch, None, caller).step().map(drop))
+    }
+
+    /// Stores policies as release 0.3 did: unchecked, and without bindings.
+    fn save_legacy(&self, policies: &str) {
+        let (version, wiki) = (self.save(SCHEMA, ALL).unwrap(), ClientId::parse("wiki").unwrap());
+        self.commit(|tx| {
+            let mut stored = tx.get::<PolicyVersions>(&(vo(), wiki.clone(), version)).unwrap().unwrap();
+            stored.row.bindings.clear();
+            tx.put::<PolicyVersions>(stored.key, stored.row).unwrap().unwrap();
+            let file = PolicyFile { text: policies.into() };
+            tx.put::<PolicyFiles>((vo(), wiki.clone(), "wiki.cedar".into(), version), file).unwrap().unwrap();
+        });
+    }
+
+    fn reason(&self, user: &str, properties: &Value) -> Value {
+        self.ask(user, &question("read", properties))["reason"].clone()
+    }
+}
+
+#[test]
+fn a_ban_follows_its_group_through_a_rename_and_a_rollback() {
+    let world = World::new();
+    let guests = world.group(1, "guests", None);
+    world.join(MIRA, guests);
+    let ban = forbid("principal in Group::\"guests\" // Group::\"guests\"\n");
+    let case = json!([{ "name": "ban", "subject": { "groups": ["guests"] }, "action": "read", "resource": { "type": "Page", "id": "a" }, "decision": false }]);
+    world
+        .apply(&change(&[("wiki.cedarschema", SCHEMA), ("wiki.cedar", &ban), ("t.json", &case.to_string())]), &root())
+        .unwrap();
+    let revision = || world.asking(|view, asker, _| asker.revision(view));
+    let compiled = revision();
+    world.rename(guests, "the \"visitors\"", &world.caller("helen")).unwrap();
+    assert_ne!(revision(), compiled, "nodes must compile the policies again");
+    world.join(BEN, world.group(2, "guests", None));
+    let reasons = || ["mira", "ben"].map(|user| world.reason(user, &json!({})));
+    assert_eq!(reasons(), [json!("forbidden"), Value::Null]);
+    let shown = world.look(|view| Files::read(view, &vo(), "wiki", None, &root())).unwrap();
+    assert_eq!(shown.files["wiki.cedar"], ban.replacen("guests", r#"the \"visitors\""#, 1));
+    assert_eq!(world.apply(&change(&[("more.cedar", ALL)]), &root()), Ok(2));
+    assert_eq!(world.apply(&Change { from_version: Some(1), ..Change::default() }, &root()), Ok(3));
+    assert_eq!(reasons(), [json!("forbidden"), Value::Null]);
+}
+
+#[test]
+fn a_policy_that_could_not_work_is_rejected_but_a_stored_one_loads_and_is_reported() {
+    for (condition, message, code) in [
+        (
+            r#"principal in Group::"/guests""#,
+            r#"line 2: Group::"/guests" does not exist: write Group::"guests""#,
+            "unresolved-reference",
+        ),
+        (r#"principal in Group::"Guests""#, r#"write Group::"guests""#, "unresolved-reference"),
+        (r#"principal in Role::"muted""#, "create it first", "unresolved-reference"),
+        (r#"principal == User::"mira""#, &MIRA.to_string(), "ineffective-policy"),
+        (r#"resource.hasTag("secret")"#, "reads tags", "ineffective-policy"),
+        (r#"resource.folder in Drive::"a""#, "parents of an entity of type Folder", "ineffective-policy"),
+        (r#"resource.folder is Folder in Drive::"a""#, "parents of an entity", "ineffective-policy"),
+        ("resource has folder.open", "attributes of an entity of type Folder", "ineffective-policy"),
+        (r#"{ f: Folder::"a" }.f has open"#, "attributes of an entity", "ineffective-policy"),
+        (
+            r#"principal has boss && principal.boss in Group::"guests""#,
+            "another user's attribute",
+            "ineffective-policy",
+        ),
+    ] {
+        let world = World::new();
+        world.join(MIRA, world.group(1, "guests", None));
+        refused(world.save(SCHEMA, &forbid(condition)), message);
+        world.save_legacy(&forbid(condition));
+        assert_eq!(world.save(SCHEMA, &forbid(condition)), Ok(1));
+        assert_eq!(world.apply(&change(&[("more.cedar", ALL)]), &root()), Ok(2), "{condition}");
+        assert_eq!(world.reason("mira", &json!({ "folder": "a" })), Value::Null, "{condition}");
+        assert!(cells(&world.report("weak", &[]), &["code"]).contains(&code.to_owned()), "{condition}");
+        assert!(world.look(|view| stored_defects(view, &vo(), "wiki", &root())).unwrap()[0].contains(message));
+    }
+}
+
+#[test]
+fn only_an_administrator_gives_a_group_the_name_that_a_stored_policy_waits_for() {
+    let world = World::new();
+    world.save_legacy(r#"permit (principal in Group::"lab/leads", action, resource);"#);
+    let (helen, other) = (world.caller("helen"), world.group(1, "other", None));
+    world.group(2, "leads", Some(1));
+    refused(world.rename(other, "lab", &helen), "name-reserved");
+    let lab = world.group(3, "lab", None);
+    refused(world.run(|tx| group::set_parent(tx, &vo(), GroupId([2; 16]), Some(lab), &helen).step()), "name-reserved");
+    let new = NewGroup { id: GroupId([4; 16]), name: "leads".into(), parent: Some(lab), ..NewGroup::default() };
+    refused(world.run(|tx| group::create(tx, &vo(), &new, &helen).step()), "name-reserved");
+    world.join(MIRA, world.group(4, "leads", Some(3)));
+    world.rename(lab, "institute", &helen).unwrap();
+    assert_eq!(world.reason("mira", &json!({})), Value::Null);
+}
+
+#[test]
+fn users_in_a_request_have_their_groups_and_attributes() {
+    let world = World::new();
+    world.join(BEN, world.group(1, "embargoed", None));
+    world.set_person_active(BEN, false);
+    let literal = format!(r#"resource.author.userName == User::"{BEN}".userName"#);
+    for (condition, banned, other) in [
+        (r#"resource.author in Group::"embargoed""#, ("ben", BEN), "mira"),
+        (r#"resource.author has email && resource.author.email like "ben@*""#, ("ben", BEN), "nobody"),
+        (r#"context has via && context.via.by in Group::"embargoed""#, ("BEN", BEN), "ada"),
+        (r#"resource.drive in Drive::"d" && resource.author == principal"#, ("mira", MIRA), "ben"),
+        ("resource.readers.contains(principal)", ("mira", MIRA), "ben"),
+        (&literal, ("ben", BEN), "ada"),
+    ] {
+        world.save(SCHEMA, &forbid(condition)).unwrap();
+        let reasons = [banned.0, &banned.1.to_string(), other].map(|user| {
+            let mut request = question("read", &json!({ "author": user, "readers": [user], "drive": "d" }));
+            request.context.insert("via".into(), json!({ "by": user }));
+            world.ask("mira", &request)["reason"].clone()
+        });
+        assert_eq!(reasons, [json!("forbidden"), json!("forbidden"), Value::Null], "{condition}");
+    }
+    world.save(SCHEMA, &format!(r#"{ALL} forbid (principal, action, resource in Group::"embargoed");"#)).unwrap();
+    let view =
+        serde_json::from_value(json!({ "action": "view", "resource": { "type": "User", "id": "ben" } })).unwrap();
+    assert_eq!(world.ask("mira", &view)["reason"], "forbidden");
+    world.save_legacy(&forbid(r#"resource.author == User::"ben""#));
+    assert_eq!(world.reason("mira", &json!({ "author": "ben" })), "forbidden");
+}
+
+#[test]
+fn a_user_name_that_is_the_id_of_another_user_gets_no_decision() {
+    let world = World::new();
+    world.save(SCHEMA, ALL).unwrap();
+    world.commit(|tx| {
+        let mut ben = tx.get::<Users>(&(vo(), BEN)).unwrap().unwrap();
+        ben.row.user_name = MIRA.to_string();
+        tx.put::<Users>(ben.key, ben.row).unwrap().unwrap();
+    });
+    assert_eq!(world.reason(&MIRA.to_string(), &json!({})), "unknown_subject");
+    assert_eq!(world.reason("ada", &json!({ "author": MIRA.to_string() })), "invalid_value");
+}

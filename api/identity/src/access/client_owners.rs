@@ -1,0 +1,51 @@
+//! The changes to a client that its owners, or the holder of its registration access token, may not make (ADR 0060).
+
+use url::Url;
+
+use crate::client::{Client, GrantType, InvalidClient, locks};
+
+/// Checks an owner's update. `has_only_open_scopes` is whether anybody could register all scopes of `new`.
+pub(crate) fn check_owner_update(old: &Client, new: &Client, has_only_open_scopes: bool) -> Result<(), InvalidClient> {
+    // An administrator granted the other scopes for tokens about users, whose own roles and policies limit them.
+    if new.acts_for_itself() && !old.acts_for_itself() && !has_only_open_scopes {
+        let why = "only an administrator can add client_credentials to a client with scopes that are not open to registration";
+        return Err(InvalidClient { field: locks::GRANT_TYPES, why });
+    }
+    locks::first_violation(old, new).map_or(Ok(()), |field| Err(InvalidClient { field, why: InvalidClient::LOCKED }))
+}
+
+/// The host of an https URI.
+pub(crate) fn sector_host(uri: &str) -> Option<String> {
+    Url::parse(uri).ok().filter(|url| url.scheme() == "https")?.host_str().map(str::to_owned)
+}
+
+/// Keeps a client that chooses its own sector from learning the pairwise subjects of another client. Any client can put any
+/// host in its redirect URIs, and learns nothing by that as long as tokens reach it only through that host.
+pub(crate) fn check_sector(old: Option<&Client>, new: &Client) -> Result<(), InvalidClient> {
+    if new.pairwise_sector.is_empty() {
+        return Ok(());
+    }
+    // Whatever the client had in this sector was checked before, or set by an administrator.
+    let known = old.filter(|old| old.pairwise_sector == new.pairwise_sector);
+    let known_uris = known.map_or(&[][..], |known| &known.redirect_uris);
+    let hosts: Vec<String> =
+        known_uris.iter().filter_map(|uri| sector_host(uri)).chain([new.pairwise_sector.clone()]).collect();
+    if !new
+        .redirect_uris
+        .iter()
+        .all(|uri| known_uris.contains(uri) || sector_host(uri).is_some_and(|host| hosts.contains(&host)))
+    {
+        return Err(InvalidClient { field: "redirect_uris", why: InvalidClient::OUTSIDE_SECTOR });
+    }
+    let logout_uri = &new.backchannel_logout_uri;
+    let is_new = !logout_uri.is_empty() && known.is_none_or(|known| known.backchannel_logout_uri != *logout_uri);
+    if is_new && !sector_host(logout_uri).is_some_and(|host| hosts.contains(&host)) {
+        return Err(InvalidClient { field: "backchannel_logout_uri", why: InvalidClient::OUTSIDE_SECTOR });
+    }
+    let is_added = |grant| new.may_use(grant) && !known.is_some_and(|known| known.may_use(grant));
+    if [GrantType::DeviceCode, GrantType::Password, GrantType::TokenExchange].into_iter().any(is_added) {
+        let why = "only an administrator can combine pairwise subjects with a grant that uses no redirect URI";
+        return Err(InvalidClient { field: "grant_types", why });
+    }
+    Ok(())
+}

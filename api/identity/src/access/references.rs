@@ -1,0 +1,19 @@
+//! Changes to a group that affect the settings and policies that refer to it.
+
+use raft_store_core::{Abort, Read};
+
+use super::caller::Caller;
+use super::right::Right;
+use super::several::which;
+use crate::group::Group;
+use crate::ids::RealmId;
+
+/// Whether the caller may give a group a name that a setting or policy is waiting for. That has the effect of editing them.
+pub(crate) fn can_resolve_references(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, Abort> {
+    Ok(which(read, realm, caller, &[Right::Administer])? == [true])
+}
+
+/// Whether the caller may delete a group that is in use. Its own identity source may: the members must lose their access.
+pub(crate) fn can_delete_referenced_group(caller: &Caller, group: &Group) -> bool {
+    caller.manager().is_some_and(|source| source.as_str() == group.manager)
+}

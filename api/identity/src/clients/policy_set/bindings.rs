@@ -1,0 +1,135 @@
+//! Binds the group names in policy files to ids, and writes the files with the groups' current names (ADR 0062).
+
+use std::collections::BTreeMap;
+
+use raft_store_core::{Abort, Level, Marker, MarkerId, Read, Stored, Table as _, Tx, View};
+
+use super::literals::entity_literals;
+use super::record::{FileBindings, PolicyFiles, PolicySets, PolicyVersions};
+use crate::ids::{GroupId, RealmId};
+use crate::{group, tables};
+
+/// Nodes of 0.3 take every group in a policy or an identity source's settings for a name.
+pub const BINDINGS_SINCE: Level = Level::RELEASE_0_4;
+
+/// Touched when a group of the realm is renamed, moved or deleted. Policies may name more groups than a transaction can guard.
+pub(crate) struct GroupNamesChanged;
+
+impl Marker for GroupNamesChanged {
+    type Key = RealmId;
+    const ID: MarkerId = tables::GROUP_NAMES_CHANGED;
+}
+
+/// Touched when policies of the realm are saved.
+struct PoliciesSaved;
+
+impl Marker for PoliciesSaved {
+    type Key = RealmId;
+    const ID: MarkerId = tables::POLICIES_SAVED;
+}
+
+/// Makes a transaction that saves policies conflict with any that renames, moves or deletes a group.
+///
+/// # Errors
+/// When storage fails.
+pub fn guard_against_group_changes(tx: &mut Tx<'_>, realm: &RealmId) -> Result<(), Abort> {
+    if tx.level() >= BINDINGS_SINCE {
+        tx.marker::<GroupNamesChanged>(realm)?;
+        tx.touch::<PoliciesSaved>(realm);
+    }
+    Ok(())
+}
+
+/// The version in force of each client that has policies, under one guard.
+pub(crate) fn current_versions(read: &impl Read, realm: &RealmId) -> Result<Vec<Stored<PolicyVersions>>, Abort> {
+    if read.level() < PolicySets::SINCE {
+        return Ok(Vec::new());
+    }
+    read.marker::<PoliciesSaved>(realm)?;
+    let view = read.unguarded();
+    let sets = view.scan::<PolicySets>(realm, None, usize::MAX)?.into_iter();
+    sets.filter_map(|set| view.get::<PolicyVersions>(&(set.key.0, set.key.1, set.row.version)).transpose()).collect()
+}
+
+/// The group with exactly this full name. Cedar compares names byte by byte.
+///
+/// # Errors
+/// When storage fails.
+pub fn exact_group(view: &View<'_>, realm: &RealmId, name: &str) -> Result<Option<GroupId>, Abort> {
+    let Some(id) = group::by_full_name(view, realm, name)?.map(|group| group.key.1) else { return Ok(None) };
+    Ok(group::full_name(view, realm, id)?.is_some_and(|own| own == name).then_some(id))
+}
+
+/// The bindings of each file of a version. Those of a version that is not migrated yet have no ids.
+///
+/// # Errors
+/// When storage fails.
+pub fn bindings(read: &impl Read, version: &Stored<PolicyVersions>) -> Result<BTreeMap<String, FileBindings>, Abort> {
+    let ((realm, client, _), mut all) = (&version.key, version.row.bindings.clone());
+    for (name, written) in version.row.files.iter().filter(|(name, _)| !version.row.bindings.contains_key(*name)) {
+        let file = read.get::<PolicyFiles>(&(realm.clone(), client.clone(), name.clone(), *written))?;
+        let file = file.ok_or_else(|| Abort::corrupt("file of a policy set"))?;
+        all.insert(name.clone(), FileBindings::unbound(name, &file.row.text));
+    }
+    Ok(all)
+}
+
+impl FileBindings {
+    /// The names in a file, without ids.
+    #[must_use]
+    pub fn unbound(file: &str, text: &str) -> Self {
+        let mut bindings = Self::default();
+        for literal in entity_literals(file, text) {
+            match literal.kind {
+                "Group" => drop(bindings.groups.insert(literal.id, Vec::new())),
+                "Role" => bindings.roles.push(literal.id),
+                _ => {}
+            }
+        }
+        bindings.roles.sort();
+        bindings.roles.dedup();
+        bindings
+    }
+
+    /// The group that a name in the stored text is bound to.
+    pub(crate) fn group(&self, name: &str) -> Option<GroupId> {
+        self.groups.get(name)?.as_slice().try_into().ok().map(GroupId)
+    }
+
+    /// Binds each unbound name to the group that has it now.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn bind(&mut self, view: &View<'_>, realm: &RealmId) -> Result<(), Abort> {
+        for (name, id) in self.groups.iter_mut().filter(|(_, id)| id.is_empty()) {
+            id.extend(exact_group(view, realm, name)?.iter().flat_map(|group| group.0));
+        }
+        Ok(())
+    }
+
+    /// The stored text with current names. A deleted group gets a name that no group can have.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn render(&self, view: &View<'_>, realm: &RealmId, file: &str, text: String) -> Result<String, Abort> {
+        let mut renamed = BTreeMap::new();
+        for (name, id) in self.groups.keys().filter_map(|name| Some((name, self.group(name)?))) {
+            let current = group::full_name(view, realm, id)?.unwrap_or_else(|| format!("/deleted/{name}"));
+            if current != *name {
+                // Names have no control characters, so JSON and Cedar quote them alike.
+                renamed.insert(name, serde_json::Value::from(current).to_string());
+            }
+        }
+        if renamed.is_empty() {
+            return Ok(text);
+        }
+        let (mut rendered, mut copied) = (String::new(), 0);
+        for literal in entity_literals(file, &text).into_iter().filter(|literal| literal.kind == "Group") {
+            if let Some(quoted) = renamed.get(&literal.id) {
+                rendered.extend([text.get(copied..literal.span.start).unwrap_or_default(), quoted]);
+                copied = literal.span.end;
+            }
+        }
+        Ok(rendered + text.get(copied..).unwrap_or_default())
+    }
+}

@@ -1,0 +1,68 @@
+//! Keeps an erased user's id, encrypted, until event subscriptions have been told to delete the user.
+
+use raft_store_core::{Abort, Level, Read, Table, TableId, Timestamp, Tx};
+
+use crate::ids::{RealmId, UserId};
+use crate::receiver::ReceiversOfRealm;
+use crate::tables;
+use crate::token::pairwise;
+
+/// A failing subscription is switched off after four days. This leaves ten more to repair it.
+const LIFETIME_MS: u64 = 14 * 86_400_000;
+/// The pairwise sector under which the id is encrypted. No client can have it.
+const SECTOR: &str = "\0erasure notice";
+
+/// The id that receivers know an erased user by.
+#[derive(Clone, PartialEq, Eq, prost::Message)]
+pub struct ErasureNotice {
+    /// The encrypted id.
+    #[prost(bytes = "vec", tag = "1")]
+    pub subject: Vec<u8>,
+    /// Cluster time in ms.
+    #[prost(uint64, tag = "2")]
+    pub expires_ms: u64,
+}
+
+/// Notices by realm and the user's pseudonym in the audit log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ErasureNotices;
+
+impl Table for ErasureNotices {
+    type Key = (RealmId, UserId);
+    type Row = ErasureNotice;
+    type Indexes = ();
+    type Sets = ();
+    const ID: TableId = tables::ERASURE_NOTICES;
+    const NAME: &'static str = "erasure notices";
+    const SINCE: Level = Level::RELEASE_0_4;
+
+    fn expires(row: &ErasureNotice) -> Option<Timestamp> {
+        Some(Timestamp(row.expires_ms))
+    }
+}
+
+/// Stores the notice if the realm has any subscription.
+pub(super) fn store(tx: &mut Tx<'_>, realm: &RealmId, user: UserId, pseudonym: UserId) -> Result<(), Abort> {
+    if tx.level() < ErasureNotices::SINCE || tx.count_bound::<ReceiversOfRealm>(realm)? == 0 {
+        return Ok(());
+    }
+    let notice = ErasureNotice {
+        subject: pairwise::subject(tx, realm, SECTOR, user)?.0.to_vec(),
+        expires_ms: tx.now().0 + LIFETIME_MS,
+    };
+    // Cannot fail with `Taken`: the table has no unique index.
+    tx.put::<ErasureNotices>((realm.clone(), pseudonym), notice).map(drop)
+}
+
+/// The id of a recently erased user.
+///
+/// # Errors
+/// When storage fails, or this node is sealed.
+pub fn former_id(read: &impl Read, realm: &RealmId, pseudonym: UserId) -> Result<Option<UserId>, Abort> {
+    if read.level() < ErasureNotices::SINCE {
+        return Ok(None);
+    }
+    let subject =
+        read.get::<ErasureNotices>(&(realm.clone(), pseudonym))?.and_then(|notice| notice.row.subject.try_into().ok());
+    subject.map(|subject| pairwise::person(read, realm, SECTOR, UserId(subject))).transpose()
+}

@@ -1,0 +1,108 @@
+//! The tables that refer to each kind of target, and the effect of deleting the target.
+
+use raft_store_core::TableId;
+
+use crate::tables as t;
+
+/// The kind of object that a reference points to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[expect(missing_docs, reason = "the names say it")]
+pub enum TargetKind {
+    User,
+    Group,
+    Client,
+    Role,
+    Scope,
+    IdentitySource,
+}
+
+/// The effect that deleting a target has on a reference to it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum OnDelete {
+    /// The reference is removed in the same transaction.
+    Cascade,
+    /// The reference loses its effect, and is removed later or kept as history. It cannot apply to a successor, because the id is
+    /// random or the record is older than the successor.
+    Invalidate,
+    /// The deletion is refused, with the list of referrers.
+    Refuse,
+    /// The reference stays in effect.
+    Keep,
+}
+
+use OnDelete::{Cascade, Invalidate, Keep, Refuse};
+use TargetKind::{Client, Group, IdentitySource, Role, Scope, User};
+
+/// References to users are declared with each table, in `tables.rs`.
+const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
+    (
+        Group,
+        Refuse,
+        &[t::GROUPS, t::REALMS, t::IDENTITY_MANAGERS, t::POLICY_VERSIONS, t::POLICY_FILES, t::RECEIVERS, t::VOS],
+    ),
+    // A scope policy that denies refuses instead: see `Reference::on_delete`.
+    (Group, Cascade, &[t::SCOPE_POLICIES, t::GROUP_MANAGERS, t::GIVEN_ROLES, t::ROLE_ASSIGNMENTS, t::ORGANISATIONS]),
+    (Group, Invalidate, &[t::MEMBERSHIPS, t::GROUP_REMAINS, t::USERS, t::HELD_END_DATES, t::HELD_ROLE_ENDS]),
+    (Group, Invalidate, &[t::INVITATIONS, t::REGISTRATION_REQUESTS, t::GROUP_REQUESTS, t::END_NOTICES]),
+    (Group, Invalidate, &[t::REVIEWS, t::REVIEW_ITEMS, t::SCHEDULED_EXPIRIES, t::APPLIED_ITEMS]),
+    (Client, Cascade, &[t::CLIENTS, t::EXCHANGE_POLICIES, t::RECEIVERS, t::POLICY_SETS, t::POLICY_VERSIONS]),
+    (Client, Cascade, &[t::CLIENT_OWNERS, t::REGISTRATIONS, t::SAML_ENTITIES, t::ENDINGS]),
+    (Client, Invalidate, &[t::ROLE_CATALOGUES, t::ROLE_ASSIGNMENTS, t::ROLE_PROPOSALS, t::POLICY_FILES]),
+    (Client, Invalidate, &[t::CODES, t::DEVICE_CODES, t::PUSHED_REQUESTS, t::REFRESH_FAMILIES, t::CONSENTS]),
+    (Client, Invalidate, &[t::SESSION_CLIENTS, t::LAST_USES, t::CLIENT_FIGURES]),
+    (Client, Invalidate, &[t::REVIEWS, t::REVIEW_ITEMS, t::APPLIED_ITEMS]),
+    (Role, Refuse, &[t::POLICY_VERSIONS, t::POLICY_FILES]),
+    (Role, Invalidate, &[t::ROLE_CATALOGUES, t::ROLE_ASSIGNMENTS, t::ROLE_PROPOSALS, t::HELD_ROLE_ENDS]),
+    (Role, Invalidate, &[t::REVIEWS, t::REVIEW_ITEMS, t::APPLIED_ITEMS]),
+    // A scope is a string that services interpret, with or without its description in the realm. Removing a denial with that
+    // description would grant the scope.
+    (Scope, Keep, &[t::REALMS, t::CLIENTS, t::SCOPE_POLICIES, t::EXCHANGE_POLICIES]),
+    (Scope, Keep, &[t::CODES, t::DEVICE_CODES, t::PUSHED_REQUESTS, t::REFRESH_FAMILIES, t::CONSENTS]),
+    (Scope, Invalidate, &[t::APPLIED_ITEMS]),
+    (IdentitySource, Refuse, &[t::USERS]),
+    (IdentitySource, Cascade, &[t::IDENTITY_MANAGERS, t::ORGANISATIONS, t::SCIM_KEYS, t::SYNCHRONISATIONS]),
+    (IdentitySource, Invalidate, &[t::INSTITUTES, t::APPLIED_ITEMS]),
+    // A successor gets these groups only if an administrator sets its `group_parent` to their parent.
+    (IdentitySource, Keep, &[t::GROUPS]),
+];
+
+/// The declared effect for the references from a table to a kind of target; `None` if the table must have no such reference.
+#[must_use]
+pub fn on_delete(table: TableId, target: TargetKind) -> Option<OnDelete> {
+    if target == User {
+        return t::OF_PEOPLE
+            .iter()
+            .any(|(id, users)| *id == table && !matches!(users, t::OfPeople::Nobody))
+            .then_some(Invalidate);
+    }
+    DECLARATIONS
+        .iter()
+        .find(|(kind, _, tables)| *kind == target && tables.contains(&table))
+        .map(|(_, effect, _)| *effect)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The tables that refer to nothing but users, or only mention other objects in text that decides nothing.
+    #[rustfmt::skip]
+    const WITHOUT_REFERENCES: &[TableId] = &[
+        t::REALM_SECRETS, t::SIGNING_KEYS, t::REVOKED_TOKENS, t::PASSWORDS, t::SESSIONS, t::LOGIN_FAILURES,
+        t::ONE_TIME_LINKS, t::LAST_LOGINS, t::REALM_LOGOS, t::ENDED_GRANTS, t::REFUSAL_BATCHES, t::AUDIT_KEYS,
+        t::AUDIT_CHECKPOINTS, t::AUDIT_RETENTIONS, t::CLUSTER_SETTINGS, t::PAST_LIVES, t::FORMER_CLUSTER_SETTINGS,
+        t::VO_SIGNERS, t::USED_ASSERTIONS, t::REGISTRATION_RATES, t::REALM_SCOPES, t::OUTBOX, t::OUTBOX_CONTENTS,
+        t::USAGE_RULES, t::RULE_REMINDERS, t::PENDING_SIGN_INS, t::LETTER_TEXTS, t::MAIL_COUNTS, t::ERASED_PEOPLE,
+        t::EVENT_REMAINS, t::DAILY_FIGURES, t::SECOND_FACTORS, t::NEW_APPS, t::USED_CHALLENGES, t::IMPORTS,
+        t::POSTED_ANSWERS, t::INSTITUTE_NAMES, t::SAML_KEYS, t::FEDERATION_KEYS, t::RECEIVER_BOOKMARKS, t::SENT_PEOPLE,
+        t::ERASED_SUBJECTS, t::REVERTED_RESTRICTIONS, t::QUEUE_LIMITS, t::INCARNATION_TAGS, t::ERASURE_NOTICES,
+    ];
+
+    #[test]
+    fn each_table_declares_its_references_or_has_none() {
+        for table in t::tables() {
+            let is_declared = DECLARATIONS.iter().any(|(.., tables)| tables.contains(&table.id));
+            assert_ne!(is_declared, WITHOUT_REFERENCES.contains(&table.id), "{:?}", table.id);
+        }
+    }
+}

@@ -1,0 +1,37 @@
+//! Finds the user of a passkey's credential id, which must not be registered twice (Web Authentication Level 3, §7.1).
+
+use aws_lc_rs::digest::{SHA256, digest};
+use raft_store_core::{Abort, Index, IndexId, Level, Read};
+
+use super::record::{Factors, SecondFactors};
+use crate::ids::{RealmId, UserId};
+use crate::tables;
+
+/// Factors by a hash of each credential id. It is not unique, because release 0.3 accepted duplicates.
+#[derive(Clone, Copy, Debug)]
+pub struct FactorsByCredential;
+
+fn key(realm: &RealmId, credential: &[u8]) -> (RealmId, u64) {
+    (realm.clone(), digest(&SHA256, credential).as_ref().first_chunk().copied().map_or(0, u64::from_be_bytes))
+}
+
+impl Index for FactorsByCredential {
+    type Of = SecondFactors;
+    type Key = (RealmId, u64);
+    const ID: IndexId = tables::FACTORS_BY_CREDENTIAL;
+    const NAME: &'static str = "factors by credential id";
+    const UNIQUE: bool = false;
+    const SINCE: Level = Level::RELEASE_0_4;
+    fn keys((realm, _): &(RealmId, UserId), row: &Factors) -> Vec<Self::Key> {
+        row.passkeys.iter().map(|passkey| key(realm, &passkey.id)).collect()
+    }
+}
+
+/// Whether any user has this credential id; `false` until the index is filled. Sign-in finds the user by the user handle, so a
+/// duplicate opens no other account.
+pub(super) fn is_registered(read: &impl Read, realm: &RealmId, credential: &[u8]) -> Result<bool, Abort> {
+    match read.unguarded().scan_index::<FactorsByCredential>(&key(realm, credential)) {
+        Err(abort) if abort.is_filling() || abort.needs_level().is_some() => Ok(false),
+        found => Ok(found?.iter().flat_map(|factors| &factors.row.passkeys).any(|passkey| passkey.id == credential)),
+    }
+}
