@@ -13,6 +13,8 @@ use crate::endpoint::endpoints;
 pub const MAX_ITEMS: usize = 100;
 /// The one field of a section that is a list.
 pub const LIST: &str = "list";
+/// The field with the full name that a group has before the files are applied.
+pub const RENAMED_FROM: &str = "renamed_from";
 
 /// Values by name.
 pub type Fields = Map<String, Value>;
@@ -118,7 +120,7 @@ pub struct Wanted {
 #[serde(deny_unknown_fields)]
 #[schemars(rename = "WantedItems")]
 pub struct Items {
-    /// At most 100.
+    /// At most 100, except for a simulation.
     pub items: Vec<Wanted>,
     /// The position at which the files were exported. What was changed after it and never applied counts as changed by hand.
     #[serde(default)]
@@ -180,6 +182,9 @@ pub struct Step {
     pub compared: Vec<Difference>,
     /// How many things it deletes.
     pub deletions: usize,
+    /// The access that users lose, and the other items that are removed with it.
+    #[serde(default)]
+    pub effects: Vec<String>,
     /// Whether it would undo a change by hand.
     pub by_hand: bool,
     /// Whether the item was ever applied from files.
@@ -198,6 +203,9 @@ pub struct Step {
 pub struct Plan {
     /// One for each item that differs, in their order.
     pub steps: Vec<Step>,
+    /// Defects of stored items, which do not prevent applying the files.
+    #[serde(default)]
+    pub warnings: Vec<String>,
 }
 
 /// What became of some items.
@@ -213,6 +221,8 @@ endpoints! {
     EXPORT: Get "/v1/realms/{realm}/configuration/sections/{section}" {"after"};
     /// Says what applying items would change, and writes nothing
     PLAN: Post "/v1/realms/{realm}/configuration/plan" [Required Items];
+    /// Plans items in sequence, each on the result of the earlier ones, and writes nothing. Every refusal is final
+    SIMULATE: Post "/v1/realms/{realm}/configuration/simulate" [Required Items];
     /// Applies items, each whole or not at all. Sending them again does no harm
     APPLY: Post "/v1/realms/{realm}/configuration/apply" [Required Items];
 }

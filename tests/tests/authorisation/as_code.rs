@@ -222,3 +222,80 @@ async fn a_client_applies_at_any_node_and_after_a_kill_it_ends_the_same() -> Res
     ensure!(world.config("plan main", &text.replace("RS256", "ES256"))?.ends_with(NOTHING));
     world.cluster.finish().await
 }
+
+const CMS: &str = r#"
+groups: {cms: {}, cms/prod: {}, lhc: {}}
+settings: {registration_groups: cms, second_factor_groups: cms/prod}
+roles: {todo/editor: {groups: [cms]}, todo/guest: {}}
+application_policies:
+  todo:
+    s.cedarschema: "entity Item; action read appliesTo { principal: User, resource: Item };"
+    p.cedar: 'forbid (principal in Group::"cms/prod", action, resource);'
+scope_policies: [{rule: PERMIT}, {rule: DENY, group: cms, scopes: [email]}, {rule: DENY, user: carl, scopes: [phone]}]
+rules_of_use: {url: "https://example.org/aup"}
+"#;
+
+/// A realm in which `carl` is a member of `cms`.
+async fn with_member() -> Result<World> {
+    let world = World::new(1).await?;
+    world.call("POST", "/users", &json!({ "user_name": "carl" })).await?.expect(201)?;
+    world.config("apply main --delete", CMS)?;
+    world.woadctl("member add main cms carl")?;
+    world.woadctl("app-role grant main todo/guest --user carl")?;
+    Ok(world)
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_change_that_cannot_finish_writes_nothing_and_a_file_can_rename_a_group() -> Result<()> {
+    let world = with_member().await?;
+    let (before, replaced) = (world.woadctl("config export main")?, CMS.replace("cms", "lhc/exp"));
+    let renamed = replaced.replace("lhc/exp: {}", "lhc/exp: {renamed_from: cms}");
+    for (text, why) in [
+        (replaced, "renamed_from"),
+        (renamed.replace("group: lhc/exp", "group: cms"), "No such group: cms"),
+        (renamed.replace("lhc: {}", "lhc: {}, cms: {}"), "A later step renames"),
+        (CMS.replace("cms/prod: {}", "new: {}"), "Cedar policies of client todo (p.cedar)"),
+        (format!("{CMS}clients: []"), "A later step renames or deletes"),
+    ] {
+        world.refuses("plan main", &text, why)?;
+        world.refuses("apply main --delete", &text, "nothing was done")?;
+    }
+    ensure!(world.woadctl("config export main")? == before);
+
+    // The role changes in the same file as the name of its group.
+    let renamed = renamed.replace("{groups: [lhc/exp]", "{groups: [lhc/exp, lhc]");
+    let done = world.config("apply main", &renamed)?;
+    ensure!(
+        done.contains(r#"name: "cms" -> "lhc/exp""#) && done.contains("0 to make, 2 to change, 0 to delete"),
+        "{done}"
+    );
+    ensure!(world.config("plan main", &renamed)? == NOTHING);
+    ensure!(world.woadctl("member list main lhc/exp")?.contains("carl"));
+    let capitals = renamed.replace("lhc/exp", "lhc/EXP").replace("from: cms", "from: lhc/exp");
+    world.config("apply main", &capitals)?;
+    ensure!(world.config("plan main", &capitals)? == NOTHING);
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_plan_says_what_users_lose_and_an_export_applies_to_another_realm() -> Result<()> {
+    let world = with_member().await?;
+    for (old, new, effect) in [
+        ("/aup", "/aup2", "all users must sign again"),
+        (", todo/guest: {}", "", "these users lose the role: carl"),
+        ("todo/editor: {groups: [cms]}, ", "", "the members of cms (1) lose the role"),
+        ("{groups: [cms]}", "{}", "the members of cms (1) lose the role"),
+        ("[email]", "[profile]", "the members of cms (1) may lose: profile"),
+    ] {
+        let plan = world.config("plan main", &CMS.replace(old, new))?;
+        ensure!(plan.contains(effect), "{plan}");
+    }
+    let exported = world.woadctl("config export main")?;
+    world.woadctl("realm create copy --issuer https://copy.example.org")?;
+    world.woadctl("user create copy carl")?;
+    world.config("apply copy --delete", &exported)?;
+    let copy = world.woadctl("config export copy")?;
+    let sections = |text: &str| text.split_once("\ngroups:").map(|(_, rest)| rest.to_owned());
+    ensure!(copy.contains("second_factor_groups: cms/prod") && sections(&copy) == sections(&exported), "{copy}");
+    world.cluster.finish().await
+}

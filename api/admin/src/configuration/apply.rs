@@ -26,7 +26,7 @@ enum Tried {
 }
 
 fn write(tx: &mut Tx<'_>, asking: &Asking, wanted: &Wanted, made: &Made) -> Outcome<Tried> {
-    let old = section::read(tx, asking, wanted.section, &wanted.name)?;
+    let old = section::read_before(tx, asking, wanted)?;
     let written = section::write(tx, asking, wanted, old.as_ref(), made)?;
     let new = section::read(tx, asking, wanted.section, &wanted.name)?;
     let changes =
@@ -78,7 +78,8 @@ pub(super) async fn apply(asking: &Asking, items: &Items) -> Result<Applied, Pro
         asking.may(tx, Right::Administer)?;
         let mut same = Vec::new();
         for wanted in &items.items {
-            let item = as_wanted(tx, asking, wanted)?;
+            // An item with a step may differ only after an earlier step has renamed a group.
+            let item = if wanted.seen.is_some() { None } else { as_wanted(tx, asking, wanted)? };
             same.push(item.map(|item| note(tx, asking, wanted, Some(&item))).transpose()?.is_some());
         }
         Ok(same)

@@ -5,11 +5,13 @@
 
 mod apply;
 mod author;
+mod effects;
 mod export;
 mod item;
 mod plan;
 mod routes;
 mod section;
+mod simulate;
 
 pub(crate) use routes::operations;
 pub use routes::realm_routes;

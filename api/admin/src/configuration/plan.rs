@@ -14,6 +14,7 @@ use woad_wire::configuration::{
 };
 
 use super::author::{self, Sought};
+use super::effects;
 use super::item::{Asking, Item, Outcome, Written, digest_of, seen};
 use super::section::{self, Made};
 use crate::call::bad;
@@ -33,9 +34,10 @@ pub(super) fn as_wanted(read: &impl Read, asking: &Asking, wanted: &Wanted) -> O
 
 pub(super) fn refusal(wanted: &Wanted, problem: &Problem) -> Refusal {
     // These name groups, clients or the realm's settings, and are refused as invalid while those are missing.
-    let names_others =
-        matches!(wanted.section, Section::Settings | Section::IdentityManagers | Section::ExchangePolicies)
-            || problem.detail().contains("certificate_host");
+    let names_others = matches!(
+        wanted.section,
+        Section::Settings | Section::IdentityManagers | Section::ExchangePolicies | Section::ApplicationPolicies
+    ) || problem.detail().contains("certificate_host");
     let may_pass = problem.status() == StatusCode::NOT_FOUND || wanted.fields.is_none() || names_others;
     Refusal { detail: problem.detail().to_owned(), may_pass }
 }
@@ -64,15 +66,15 @@ fn differences(section: Section, old: Option<&Fields>, new: Option<&Fields>) -> 
 }
 
 /// Whether a step would undo something that came after the last apply.
-fn undoes(step: &Step, stored: Option<&Item>, applied: &AppliedItem) -> bool {
+pub(super) fn undoes(step: &Step, stored: Option<&Item>, applied: &AppliedItem) -> bool {
     let Some(stored) = stored else { return true };
     let differs = |field: &String| stored.fields.get(field).map(digest_of).as_ref() != applied.fields.get(field);
     step.changes.iter().any(|one| differs(&one.field))
         || (!step.secrets.is_empty() && stored.secrets_ms != applied.secrets_ms)
 }
 
-/// The step for an item, with what audit events call that; `None`: nothing differs. The transaction is not to be committed.
-fn rehearse(
+/// The step for an item, with what audit events call that; `None`: nothing differs. Only a sandbox may commit the transaction.
+pub(super) fn rehearse(
     tx: &mut Tx<'_>,
     asking: &Asking,
     wanted: &Wanted,
@@ -82,7 +84,7 @@ fn rehearse(
     let applied = applied::get(tx, &asking.realm, (section.name(), name), &asking.caller)?;
     let mut old = None;
     let mut attempt = || {
-        old = section::read(tx, asking, *section, name)?;
+        old = section::read_before(tx, asking, wanted)?;
         let written = section::write(tx, asking, wanted, old.as_ref(), made.map_err(Problem::clone)?)?;
         Ok((section::read(tx, asking, *section, name)?.map(|new| new.fields), written))
     };
@@ -100,6 +102,10 @@ fn rehearse(
         let stays = |one: &Difference| matches!(section, Section::Realm | Section::Settings) && one.to.is_null();
         changes.retain(|one| refusal.may_pass && *section != Section::IdentityManagers && !stays(one));
     }
+    for change in changes.iter_mut().filter(|change| *section == Section::Groups && change.field == section::GROUP_NAME)
+    {
+        change.to = name.as_str().into();
+    }
     let action = match (&old, &new) {
         (None, Some(_)) => Action::Create,
         (Some(_), None) => Action::Delete,
@@ -115,6 +121,7 @@ fn rehearse(
         deletions: entries_that_go + usize::from(action == Action::Delete),
         changes,
         secrets: written.secrets,
+        effects: Vec::new(),
         compared: written.compared,
         by_hand: false,
         applied: applied.is_some(),
@@ -122,6 +129,9 @@ fn rehearse(
         refusal,
         seen: seen(old.as_ref()),
     };
+    if step.refusal.is_none() {
+        step.effects = effects::describe(tx, asking, &step, old.as_ref())?;
+    }
     step.by_hand = applied.as_ref().is_some_and(|applied| undoes(&step, old.as_ref(), applied));
     Ok(Some((
         step,
@@ -130,7 +140,11 @@ fn rehearse(
 }
 
 /// Names who made the changes by hand. Of what was never applied it is the audit chain that says whether there was one.
-async fn name_authors(asking: &Asking, steps: &mut [(Step, String)], exported_at: Option<u64>) -> Result<(), Problem> {
+pub(super) async fn name_authors(
+    asking: &Asking,
+    steps: &mut [(Step, String)],
+    exported_at: Option<u64>,
+) -> Result<(), Problem> {
     let is_sought =
         |step: &Step| step.by_hand || (!step.applied && (exported_at.is_some() || step.action == Action::Delete));
     let mut steps: Vec<_> =
@@ -154,11 +168,14 @@ async fn name_authors(asking: &Asking, steps: &mut [(Step, String)], exported_at
 pub(super) async fn plan(asking: &Asking, items: &Items) -> Result<Plan, Problem> {
     count(items)?;
     let store = &asking.services.store;
-    let same = |view: &View<'_>| {
+    let same = |view: &View<'_>| -> Outcome<_> {
         asking.may(view, Right::Administer)?;
-        items.items.iter().map(|wanted| Ok(as_wanted(view, asking, wanted)?.is_some())).collect::<Outcome<Vec<bool>>>()
+        let same = items.items.iter().map(|wanted| Ok(as_wanted(view, asking, wanted)?.is_some()));
+        let warnings = items.items.iter().map(|wanted| section::warnings(view, asking, wanted));
+        Ok((same.collect::<Outcome<Vec<bool>>>()?, warnings.collect::<Outcome<Vec<_>>>()?.concat()))
     };
-    let same = store.view(&asking.request, Freshness::Linearizable, |view| step::answered(same(view))).await?.answer?;
+    let (same, warnings) =
+        store.view(&asking.request, Freshness::Linearizable, |view| step::answered(same(view))).await?.answer?;
     let mut steps = Vec::new();
     for (wanted, _) in items.items.iter().zip(same).filter(|(_, same)| !same) {
         let (made, request) = (section::make(asking, wanted).await, asking.anew());
@@ -168,5 +185,5 @@ pub(super) async fn plan(asking: &Asking, items: &Items) -> Result<Plan, Problem
         steps.extend(rehearsed.await?.answer?);
     }
     name_authors(asking, &mut steps, items.exported_at).await?;
-    Ok(Plan { steps: steps.into_iter().map(|(step, _)| step).collect() })
+    Ok(Plan { steps: steps.into_iter().map(|(step, _)| step).collect(), warnings })
 }

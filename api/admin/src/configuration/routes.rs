@@ -1,4 +1,4 @@
-//! The same three operations for operators, and at a realm's own address for whoever has a token of that realm.
+//! The same operations for operators, and at a realm's own address for whoever has a token of that realm.
 
 use axum::Json;
 use bytes::Bytes;
@@ -7,10 +7,10 @@ use woad_http::form::pairs;
 use woad_http::{
     Accepts, BearerCall, Incoming, Problem, Rejection, Requirement, Requires, Route, Routes, Services, Shape, json,
 };
-use woad_wire::configuration::{APPLY, Applied, EXPORT, Items, PLAN, Page, Plan};
+use woad_wire::configuration::{APPLY, Applied, EXPORT, Items, PLAN, Page, Plan, SIMULATE};
 
 use super::item::Asking;
-use super::{apply, export, plan};
+use super::{apply, export, plan, simulate};
 use crate::call::{self, Call, ClusterCall, bad};
 use crate::operations::Operations;
 
@@ -25,6 +25,10 @@ pub(crate) fn operations(operations: Operations) -> Operations {
             export::page(&operator(&call)?, call.parameter(1), call.text("after")).await.map(Json)
         })
         .with(PLAN, |call: Call<Items>| async move { plan::plan(&operator(&call)?, &call.body).await.map(Json) })
+        .with(
+            SIMULATE,
+            |call: Call<Items>| async move { simulate::simulate(&operator(&call)?, &call.body).await.map(Json) },
+        )
         .with(APPLY, |call: Call<Items>| async move { apply::apply(&operator(&call)?, &call.body).await.map(Json) })
 }
 
@@ -75,6 +79,10 @@ async fn plan_of_realm(_: Services, call: RealmCall) -> Result<Json<Plan>, Probl
     plan::plan(&call.asking, &call.items()?).await.map(Json)
 }
 
+async fn simulate_of_realm(_: Services, call: RealmCall) -> Result<Json<Plan>, Problem> {
+    simulate::simulate(&call.asking, &call.items()?).await.map(Json)
+}
+
 async fn apply_of_realm(_: Services, call: RealmCall) -> Result<Json<Applied>, Problem> {
     apply::apply(&call.asking, &call.items()?).await.map(Json)
 }
@@ -85,5 +93,6 @@ pub fn realm_routes() -> Routes<Services> {
     Routes::new(Shape::Problem)
         .with(Route::get(EXPORT.path, export_of_realm))
         .with(Route::post(PLAN.path, plan_of_realm))
+        .with(Route::post(SIMULATE.path, simulate_of_realm))
         .with(Route::post(APPLY.path, apply_of_realm))
 }

@@ -16,6 +16,9 @@ use woad_wire::configuration::{Form, Section, Wanted};
 use super::item::{Asking, Item, Outcome, Written};
 use crate::call::bad;
 
+/// The field under which a plan shows a group's old and new name.
+pub(super) const GROUP_NAME: &str = "name";
+
 /// Some names, and where the others go on.
 type Names = (Vec<String>, Option<String>);
 
@@ -70,6 +73,22 @@ pub(super) fn read(read: &impl Read, asking: &Asking, section: Section, name: &s
         Section::ApplicationPolicies => policies::read_of_application(read, asking, name),
         Section::ScopePolicies => policies::read_for_scopes(read, asking).map(Some),
         Section::ExchangePolicies => policies::read_for_exchange(read, asking).map(Some),
+    }
+}
+
+/// The stored item that a wanted one replaces. For a group that is to be renamed, it has another name.
+pub(super) fn read_before(state: &impl Read, asking: &Asking, wanted: &Wanted) -> Outcome<Option<Item>> {
+    match (read(state, asking, wanted.section, &wanted.name)?, &wanted.fields) {
+        (None, Some(fields)) if wanted.section == Section::Groups => groups::read_renamed(state, asking, fields),
+        (item, _) => Ok(item),
+    }
+}
+
+/// The defects of a stored item that remain after the files are applied.
+pub(super) fn warnings(view: &View<'_>, asking: &Asking, wanted: &Wanted) -> Outcome<Vec<String>> {
+    match (wanted.section, &wanted.fields) {
+        (Section::ApplicationPolicies, Some(files)) => policies::warnings(view, asking, &wanted.name, files),
+        _ => Ok(Vec::new()),
     }
 }
 

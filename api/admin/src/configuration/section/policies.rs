@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use http::StatusCode;
 use raft_store_core::{Read, Tx, View};
 use serde::Deserialize;
 use serde_json::Value;
 use woad_authorisation::policy::{self as cedar, Change, Files};
 use woad_http::{Problem, aside};
-use woad_identity::step::Step as _;
-use woad_identity::{ClientId, DomainError, GroupId, exchange, policy};
+use woad_identity::step::{Step as _, Stop};
+use woad_identity::{ClientId, DomainError, GroupId, UserId, exchange, policy};
 use woad_wire::configuration::{Fields, LIST};
 
 use crate::configuration::item::{Asking, Item, Outcome, all_fields, parsed};
@@ -42,7 +43,14 @@ pub(super) fn read_for_scopes(read: &impl Read, asking: &Asking) -> Outcome<Item
     for stored in seen.policies()? {
         let mut policy = PolicyView::of(&stored)?.policy;
         if let Some(Ok(id)) = policy.group.as_deref().map(GroupId::parse) {
-            policy.group = seen.full_name(id)?.or(policy.group);
+            // The policy of a group that release 0.3 deleted has no effect, and could not be applied anywhere.
+            let Some(name) = seen.full_name(id)? else { continue };
+            policy.group = Some(name);
+        }
+        if let Some(Ok(id)) = policy.user.as_deref().map(UserId::parse) {
+            let Some(name) = seen.user(id)?.map(|user| user.row.user_name) else { continue };
+            let is_ambiguous = UserId::parse(&name).is_ok() || name.starts_with("name:");
+            policy.user = Some(if is_ambiguous { format!("name:{name}") } else { name });
         }
         entries.push(all_fields(&policy));
     }
@@ -51,7 +59,14 @@ pub(super) fn read_for_scopes(read: &impl Read, asking: &Asking) -> Outcome<Item
 
 pub(super) fn write_for_scopes(tx: &mut Tx<'_>, asking: &Asking, wanted: &Fields) -> Outcome<()> {
     let (List { list }, seen) = (parsed(wanted)?, asking.see(tx)?);
-    let mut missing = list.iter().map(|one| crate::policies::fields(one, seen)).collect::<Result<Vec<_>, _>>()?;
+    let resolve = |policy: &woad_wire::policy::Policy| match crate::policies::fields(policy, seen) {
+        Err(Stop::Answer(problem)) if problem.status() == StatusCode::NOT_FOUND => {
+            let name = policy.group.as_deref().or(policy.user.as_deref()).unwrap_or_default();
+            Err(Problem::new(StatusCode::NOT_FOUND, format!("{}: {name}", problem.detail())).into())
+        }
+        fields => fields,
+    };
+    let mut missing = list.iter().map(resolve).collect::<Result<Vec<_>, _>>()?;
     for stored in seen.policies()? {
         if !take(&mut missing, &stored.row.fields()?) {
             policy::delete(tx, &asking.realm, stored.key.1, None, &asking.caller).step()?;
@@ -103,4 +118,17 @@ pub(super) fn write_of_application(tx: &mut Tx<'_>, asking: &Asking, name: &str,
     let checked = aside(|| change.check(before)).map_err(|refused| Problem::from(DomainError::from(refused)))?;
     cedar::save(tx, &asking.realm, name, &checked, &asking.caller)?;
     Ok(())
+}
+
+/// The defects of those stored policy files that stay unchanged.
+pub(super) fn warnings(view: &View<'_>, asking: &Asking, name: &str, wanted: &Fields) -> Outcome<Vec<String>> {
+    let Some(stored) = read_of_application(view, asking, name)? else { return Ok(Vec::new()) };
+    let lines = |files: &Fields, file: &str| {
+        Some(files.get(file)?.as_str()?.trim_start_matches('\u{feff}').replace("\r\n", "\n"))
+    };
+    let mut defects = aside(|| cedar::stored_defects(view, &asking.realm, name, &asking.caller))?;
+    defects.retain(|defect| {
+        defect.split_once(':').is_some_and(|(file, _)| lines(&stored.fields, file) == lines(wanted, file))
+    });
+    Ok(defects.into_iter().map(|defect| format!("application_policies {name}: {defect}")).collect())
 }

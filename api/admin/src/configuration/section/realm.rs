@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use woad_identity::access::{self, Right};
 use woad_identity::realm::{self, RealmPatch, SettingsPatch};
+use woad_identity::references::with_group_names;
 use woad_identity::rules::{self, Renewal, RulesPatch};
 use woad_identity::step::Step as _;
 use woad_wire::configuration::{Difference, Fields};
@@ -49,7 +50,10 @@ pub(super) fn write(tx: &mut Tx<'_>, asking: &Asking, wanted: &Fields) -> Outcom
 }
 
 pub(super) fn read_settings(read: &impl Read, asking: &Asking) -> Outcome<Item> {
-    Ok(Item::new(&asking.realm, all_fields(&SettingsPatch::from(&asking.realm(read)?.row.settings()?))))
+    Ok(Item::new(
+        &asking.realm,
+        all_fields(&SettingsPatch::from(&with_group_names(read, &asking.realm(read)?)?.settings()?)),
+    ))
 }
 
 /// Those that are not named stay, so that a release with other defaults changes no plan.

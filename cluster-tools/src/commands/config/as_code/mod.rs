@@ -8,7 +8,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use serde_json::json;
-use woad_wire::configuration::{Action, Step};
+use woad_wire::configuration::{Action, Plan, Step};
 
 use crate::commands::Operator;
 use crate::failure::Failure;
@@ -58,8 +58,10 @@ pub(crate) struct ApplyArgs {
     overwrite: bool,
 }
 
-fn show(operator: &Operator, steps: &[Step], id: &str) -> Result<(), Failure> {
-    operator.output.show(&json!({ "id": id, "steps": steps }), |_| shown::plan(steps, id))
+fn show(operator: &Operator, steps: &[Step], warnings: &[String], id: &str) -> Result<(), Failure> {
+    operator
+        .output
+        .show(&json!({ "id": id, "steps": steps, "warnings": warnings }), |_| shown::plan(steps, warnings, id))
 }
 
 /// Requires that nothing is refused, unless another step may remove the cause.
@@ -101,11 +103,15 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
     };
     let (node, files) = (Node { operator, realm: &of.realm }, Files::read(&of.files)?);
     let items = node.with_deletions(&files).await?;
-    let mut steps = node.plan(&items, files.exported_at).await?;
+    let mut plan = node.plan(&items, files.exported_at).await?;
+    if !matches!(command, Command::Drift(_)) {
+        node.simulate(&mut plan, &items, files.exported_at).await?;
+    }
+    let Plan { mut steps, warnings } = plan;
     let id = shown::id(&steps);
     match &command {
         Command::Apply(args) => {
-            show(operator, &steps, &id)?;
+            show(operator, &steps, &warnings, &id)?;
             is_allowed(&steps, &id, args)?;
             node.apply(items, &steps).await
         }
@@ -116,6 +122,8 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
             operator.output.show(&json!({ "steps": steps }), |_| shown::drift(&steps))?;
             if steps.is_empty() { Ok(()) } else { Err(Failure::Findings(steps.len())) }
         }
-        Command::Plan(_) | Command::Export(_) => show(operator, &steps, &id).and_then(|()| is_possible(&steps)),
+        Command::Plan(_) | Command::Export(_) => {
+            show(operator, &steps, &warnings, &id).and_then(|()| is_possible(&steps))
+        }
     }
 }

@@ -1,12 +1,13 @@
 //! The requests that export, plan and apply, in pieces that a node takes.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use woad_wire::Endpoint;
 use woad_wire::configuration::{
-    APPLY, Applied, EXPORT, Fields, Form, Items, LIST, MAX_ITEMS, PLAN, Page, Plan, Section, Step, Wanted,
+    APPLY, Action, Applied, EXPORT, Fields, Form, Items, LIST, MAX_ITEMS, PLAN, Page, Plan, RENAMED_FROM, SIMULATE,
+    Section, Step, Wanted,
 };
 
 use super::files::{EXPORTED_AT, Files};
@@ -18,6 +19,8 @@ use crate::output::note;
 
 /// Bytes of items after which no other one joins a request. A node takes a mebibyte.
 const PIECE_BYTES: usize = 256 * 1024;
+/// Bytes of the one request that simulates a change.
+const SIMULATION_BYTES: usize = 1_000_000;
 
 pub(super) struct Node<'a> {
     pub(super) operator: &'a Operator,
@@ -37,6 +40,25 @@ fn pieces(items: &[Wanted]) -> Vec<Vec<Wanted>> {
         bytes += own;
     }
     all
+}
+
+/// The items that have a step, and those that a rename or deletion among the steps could affect.
+fn affected(items: &[Wanted], steps: &[Step]) -> Vec<Wanted> {
+    let planned: BTreeSet<_> = steps.iter().map(|step| (step.section, step.name.as_str())).collect();
+    let has_step = |item: &Wanted| planned.contains(&(item.section, item.name.as_str()));
+    let has_field = |item: &Wanted, name| item.fields.as_ref().is_some_and(|fields| fields.contains_key(name));
+    let renames = items.iter().any(|item| has_step(item) && has_field(item, RENAMED_FROM));
+    let deletes = |section| steps.iter().any(|step| step.section == section && step.action == Action::Delete);
+    let deleted: Vec<Section> =
+        Section::ALL.iter().map(|(section, ..)| *section).filter(|section| deletes(*section)).collect();
+    let is_affected = |item: &Wanted| match item.section {
+        Section::Realm | Section::Scopes | Section::RulesOfUse => false,
+        Section::Groups => renames,
+        Section::Clients => deleted.contains(&Section::Clients) && has_field(item, "role_audiences"),
+        Section::ApplicationPolicies => renames || planned.contains(&(Section::Clients, item.name.as_str())),
+        _ => renames || !deleted.is_empty(),
+    };
+    items.iter().filter(|item| has_step(item) || is_affected(item)).cloned().collect()
 }
 
 impl Node<'_> {
@@ -93,12 +115,44 @@ impl Node<'_> {
         Ok(all)
     }
 
-    pub(super) async fn plan(&self, items: &[Wanted], exported_at: Option<u64>) -> Result<Vec<Step>, Failure> {
-        let mut steps = Vec::new();
+    /// Compares each item with the stored state.
+    pub(super) async fn plan(&self, items: &[Wanted], exported_at: Option<u64>) -> Result<Plan, Failure> {
+        let mut plan = Plan::default();
         for items in pieces(items) {
-            steps.extend(self.send::<Plan>(&PLAN, &Items { items, exported_at }).await?.steps);
+            let Plan { steps, warnings } = self.send(&PLAN, &Items { items, exported_at }).await?;
+            plan.steps.extend(steps);
+            plan.warnings.extend(warnings);
         }
-        Ok(steps)
+        Ok(plan)
+    }
+
+    /// Replaces the steps by those of a simulation, in which each step sees the result of the earlier ones.
+    pub(super) async fn simulate(
+        &self,
+        plan: &mut Plan,
+        items: &[Wanted],
+        exported_at: Option<u64>,
+    ) -> Result<(), Failure> {
+        if plan.steps.iter().all(|step| step.action == Action::Compare) {
+            return Ok(());
+        }
+        let request = Items { items: affected(items, &plan.steps), exported_at };
+        let cause = if json!(request).to_string().len() > SIMULATION_BYTES {
+            "the change has more than 1 MB"
+        } else {
+            match self.send::<Plan>(&SIMULATE, &request).await {
+                Err(Failure::Refused { status: 404, .. }) => "the node runs an older release",
+                simulated => return simulated.map(|simulated| plan.steps = simulated.steps),
+            }
+        };
+        plan.warnings.push(format!("the steps were checked one by one, not in sequence, because {cause}"));
+        // A failed deletion would leave users with half of a change.
+        for refusal in
+            plan.steps.iter_mut().filter(|step| step.action == Action::Delete).filter_map(|step| step.refusal.as_mut())
+        {
+            refusal.may_pass = false;
+        }
+        Ok(())
     }
 
     /// Applies items, again and again those that wait for others. Nothing is deleted before all else has succeeded.

@@ -53,6 +53,7 @@ fn step(step: &Step) -> String {
             .iter()
             .map(|one| format!("{}: stays {}, not {}; it is the operators'", one.field, one.from, one.to)),
     );
+    lines.extend(step.effects.iter().map(|effect| format!("! {effect}")));
     let by =
         step.author.as_ref().map(|(who, at_ms)| format!("by {who} at {}", cell(&json!({ "at_ms": at_ms }), "at_ms")));
     lines.extend(match by {
@@ -69,7 +70,7 @@ fn step(step: &Step) -> String {
     })
 }
 
-pub(super) fn plan(steps: &[Step], id: &str) -> String {
+pub(super) fn plan(steps: &[Step], warnings: &[String], id: &str) -> String {
     let count = |action| steps.iter().filter(|step| step.action == action).count();
     let (made, changed, deleted) =
         (count(Action::Create), count(Action::Update), steps.iter().map(|step| step.deletions).sum::<usize>());
@@ -78,7 +79,8 @@ pub(super) fn plan(steps: &[Step], id: &str) -> String {
     } else {
         format!("plan {id}: {made} to make, {changed} to change, {deleted} to delete\n")
     };
-    steps.iter().map(step).chain([last]).collect()
+    let warnings = warnings.iter().map(|warning| format!("warning: {}\n", printable(warning)));
+    steps.iter().map(step).chain(warnings).chain([last]).collect()
 }
 
 pub(super) fn drift(steps: &[Step]) -> String {
