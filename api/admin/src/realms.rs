@@ -35,7 +35,9 @@ pub(crate) struct RealmView {
 
 impl RealmView {
     fn of(view: &View<'_>, realm: &Stored<Realms>) -> Result<Self, Abort> {
-        let row = with_group_names(view, realm)?;
+        let mut row = with_group_names(view, realm)?;
+        // Release 0.3 returned this setting as ids.
+        row.second_factor_groups.clone_from(&realm.row.second_factor_groups);
         Ok(Self {
             id: realm.key.to_string(),
             issuer: row.issuer.clone(),

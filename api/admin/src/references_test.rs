@@ -16,7 +16,7 @@ PUT /groups/name:staff/members/name:ann
 POST /clients {"client_id":"wiki","client":{"client_name":"Wiki","grant_types":["client_credentials"],"scope":"openid"}}
 PUT /application-roles?role=wiki/editor {}
 PATCH /clients/wiki/policies {"files":{"w.cedarschema":"entity page; action read appliesTo { principal: User, resource: page };"}}
-POST /identity-managers {"id":"uni","preset":"oidc","settings":{"issuer":"https://idp.example","client_id":"woad","client_secret":"secret"}}
+POST /identity-managers {"id":"uni","preset":"oidc","untested":true,"settings":{"issuer":"https://idp.example","client_id":"woad","client_secret":"secret"}}
 "#;
 
 /// On each line: the requests that store a reference | the path and text that show it | the effect of deleting the target, which
@@ -24,10 +24,10 @@ POST /identity-managers {"id":"uni","preset":"oidc","settings":{"issuer":"https:
 const TO_GROUPS: &str = r#"
 PATCH . {"settings":{"default_groups":"staff, ZEBRA"}} | . staff, zebra | realm setting default_groups
 PATCH . {"settings":{"registration_groups":"zebra"}} | . zebra | realm setting registration_groups
-PATCH . {"settings":{"second_factor_groups":"$ID"}} | . zebra | realm setting second_factor_groups
-PATCH /identity-managers/uni {"settings":{"group_map":"cn=it=/zebra"}} | /identity-managers/uni cn=it=zebra | identity source uni (group_map)
-PATCH /identity-managers/uni {"settings":{"default_groups":"zebra"}} | /identity-managers/uni zebra | identity source uni (default_groups)
-PATCH /identity-managers/uni {"settings":{"group_parent":"zebra"}} | /identity-managers/uni zebra | identity source uni (group_parent)
+PATCH . {"settings":{"second_factor_groups":"$ID"}} | /configuration/sections/settings zebra | realm setting second_factor_groups
+PATCH /identity-managers/uni {"untested":true,"settings":{"group_map":"cn=it=/zebra"}} | /identity-managers/uni cn=it=zebra | identity source uni (group_map)
+PATCH /identity-managers/uni {"untested":true,"settings":{"default_groups":"zebra"}} | /identity-managers/uni zebra | identity source uni (default_groups)
+PATCH /identity-managers/uni {"untested":true,"settings":{"group_parent":"zebra"}} | /identity-managers/uni zebra | identity source uni (group_parent)
 PATCH /clients/wiki/policies {"files":{"ban.cedar":"forbid (principal in Group::\"zebra\", action, resource);"}} | /clients/wiki/policies zebra | Cedar policies of client wiki (ban.cedar)
 POST /scope-policies {"rule":"DENY","group":"zebra","scopes":["email"]} | /configuration/sections/scope_policies zebra | scope policy 2
 POST /scope-policies {"rule":"PERMIT","group":"zebra","scopes":["email"]} | /scope-policies email | removed
@@ -77,7 +77,7 @@ POST /exchange-policies {"rule":"DENY","from_scope":"zebra"} | /exchange-policie
 
 const TO_SOURCES: &str = r#"
 PUT /organisations?group=staff {"name":"Zoo","identity_manager":"zebra"} | /organisations zebra | removed
-PATCH /identity-managers/uni {"settings":{"move_from":"zebra"}} | /identity-managers/uni zebra | removed
+PATCH /identity-managers/uni {"untested":true,"settings":{"move_from":"zebra"}} | /identity-managers/uni zebra | removed
 POST /identity-managers/zebra/scim-keys | /identity-managers/zebra used_ms | removed
 PUT /users/name:ann/identity-manager {"to":"zebra"} | /identity-managers/zebra/people ann | belong to it
 "#;
@@ -184,8 +184,13 @@ async fn check(target: &TargetRequests, table: &str) {
         for table in tables {
             assert!(on_delete(table, target.kind).is_some(), "{requests}: the reference in {table:?} is not declared");
         }
-        let with_names =
-            [group::Groups::ID, voms::Vos::ID, policy_set::PolicyFiles::ID, policy_set::PolicyVersions::ID];
+        let with_names = [
+            group::Groups::ID,
+            voms::Vos::ID,
+            voms::VoSigners::ID,
+            policy_set::PolicyFiles::ID,
+            policy_set::PolicyVersions::ID,
+        ];
         assert!(
             target.rename.is_none() || world.tables_with(&before, &[b"zebra"]).is_subset(&with_names.into()),
             "{requests} stores a name"

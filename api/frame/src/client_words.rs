@@ -70,6 +70,7 @@ pub fn warning(lang: Lang, client: &Stored<Clients>, organisation: &str) -> Opti
 }
 
 /// The sentence that lists the audiences of a request, if it has any. A client is shown with its name and id.
+/// The client's role audiences are always listed, because it can still choose them at the token endpoint.
 ///
 /// # Errors
 /// When storage fails.
@@ -77,13 +78,14 @@ pub fn audiences(
     read: &impl Read,
     realm: &RealmId,
     lang: Lang,
-    values: &[String],
+    (values, role_audiences): (&[String], &[String]),
 ) -> Result<Option<Safe<String>>, Abort> {
     let mut labels = Vec::new();
-    for value in values {
+    for value in values.iter().chain(role_audiences.iter().filter(|audience| !values.contains(audience))) {
         let name = ClientId::parse(value).map_or(Ok(None), |id| client::name(read, realm, &id))?;
         labels.push(match name {
             _ if value == WLCG_ANY_AUDIENCE => lang.text("consent-any-audience"),
+            _ if value == "*" => lang.text("consent-any-application"),
             Some(name) if name != *value => format!("{name} ({value})"),
             _ => value.clone(),
         });

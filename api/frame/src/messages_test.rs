@@ -9,7 +9,7 @@ use woad_http::page::PageFault;
 
 use crate::text::Lang;
 
-const FAULTS: [PageFault; 16] = [
+const FAULTS: [PageFault; 17] = [
     PageFault::UnknownClient,
     PageFault::SuspendedClient,
     PageFault::RedirectUri,
@@ -17,6 +17,7 @@ const FAULTS: [PageFault; 16] = [
     PageFault::BadRequest,
     PageFault::Stale,
     PageFault::Forged,
+    PageFault::StepUpRequired,
     PageFault::LinkGone,
     PageFault::Forbidden,
     PageFault::NotFound,

@@ -160,7 +160,7 @@ fn bytes_of_each_record() {
         ("realm", realm.encode_to_vec()),
         ("realm secrets", RealmSecret { client_secret_key: vec![1, 2, 3] }.encode_to_vec()),
         ("signing key", key.encode_to_vec()),
-        ("client", whole_client().encode_to_vec()),
+        ("client", Client { has_role_audiences: false, ..whole_client() }.encode_to_vec()),
         ("revoked token", revoked.encode_to_vec()),
         ("ended grant", crate::token::EndedGrant { expires_ms: 1 }.encode_to_vec()),
         ("scope policy", policy.encode_to_vec()),

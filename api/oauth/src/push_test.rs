@@ -133,6 +133,15 @@ fn signing() -> (World, String, Key) {
 async fn of_a_signed_request_only_what_is_signed_counts() {
     let (world, cookie, key) = signing();
     let object = key.sign(&json!({"alg": "ES256", "typ": "oauth-authz-req+jwt"}), &claims());
+    // The user's earlier consent does not cover the audiences of this request.
+    assert!(
+        world
+            .authorize(&format!("client_id=web&request={object}"), Some(&cookie))
+            .await
+            .location()
+            .starts_with("/consent")
+    );
+    world.change("web", json!({"approved_for_everybody": true}));
     let outside = "client_id=web&redirect_uri=https://elsewhere.example/&scope=openid+profile&state=outside";
     for query in [format!("{outside}&request={object}"), world.push(&format!("scope=openid&request={object}")).await] {
         let answer = world.authorize(&query, Some(&cookie)).await;

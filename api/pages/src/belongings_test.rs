@@ -154,7 +154,7 @@ async fn only_a_manager_leaves_a_group_that_a_policy_restricts() {
     let ban = PolicyFields {
         description: String::new(),
         rule: Rule::Deny,
-        matching: Matching::Path,
+        matching: Matching::Equal,
         selector: Selector::Group(pilots),
         attribute: None,
         scopes: None,

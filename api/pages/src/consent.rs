@@ -133,7 +133,12 @@ fn template(
         other: SomebodyElse::new(lang, session, pending.text.clone()),
         shown: ask.scopes.to_string(),
         client,
-        audiences: client_words::audiences(read, &visit.call.realm.key, lang, &ask.audience)?,
+        audiences: client_words::audiences(
+            read,
+            &visit.call.realm.key,
+            lang,
+            (&ask.audience, &ask.client.row.role_audiences),
+        )?,
         warnings,
         may_remember: ask.may_be_remembered,
         remember: choices(lang, &ask.scopes),

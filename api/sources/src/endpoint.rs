@@ -9,7 +9,7 @@ use serde_json::{Map, Value};
 use tokio::time::timeout;
 use url::form_urlencoded::Serializer;
 use woad_directory::endpoint::Told;
-use woad_directory::{Claims, Person, Said, setting};
+use woad_directory::{Claims, Kind, Person, Said, setting};
 use woad_outgoing::Answer;
 use zeroize::Zeroizing;
 
@@ -57,6 +57,13 @@ impl Remote {
         }
     }
 
+    /// Whether the endpoint has given the user's name to a user with another id.
+    fn is_about_another_user(&self, answer: &Answer, person: &Person) -> Result<bool, Fault> {
+        let (source, claims) = (self.source(), Claims::of_json(&read(answer)?));
+        let id = source.words(setting::ID_FROM).find_map(|name| claims.first(name));
+        Ok(source.kind == Kind::Endpoint && id.is_some_and(|id| id != person.external_id))
+    }
+
     /// Gives somebody the groups and attributes that the manager's endpoint tells, if it has one. Returns false if the endpoint
     /// does not know the user.
     pub(crate) async fn complete(&self, person: &mut Person) -> Result<bool, Fault> {
@@ -67,6 +74,7 @@ impl Remote {
         let userid = if self.source().kind.is_provider() { &person.external_id } else { &person.login };
         let answer = self.endpoint_about(userid).await?;
         match answer.status {
+            StatusCode::OK if self.is_about_another_user(&answer, person)? => return Ok(false),
             StatusCode::OK => self.mapping.add(person, &read(&answer)?),
             StatusCode::NOT_FOUND => return Ok(false),
             _ => return Err(refused(&answer)),

@@ -11,7 +11,7 @@ use woad_directory::{Kind, Person, Source, runs, setting};
 use woad_http::{RequestContext, Services};
 use woad_identity::presented::Presented;
 use woad_identity::realm::{self, Realms};
-use woad_identity::user::Managed;
+use woad_identity::user::{Managed, Users};
 use woad_identity::{RealmId, UserId};
 
 use crate::fault::Fault;
@@ -87,10 +87,8 @@ struct Due {
     now_ms: u64,
 }
 
-fn due(services: &Services, view: &View<'_>, realm: &RealmId, presented: Presented<'_>) -> Result<Option<Due>, Abort> {
-    let Some(realm) = &realm::get(view, realm)? else { return Ok(None) };
-    let Some(person) = presented.person(view, realm, &services.keys)? else { return Ok(None) };
-    let remote = person.row.manager()?.map(|id| Remote::get(services, view, &realm.key, &id)).transpose()?.flatten();
+fn due(services: &Services, view: &View<'_>, person: Stored<Users>) -> Result<Option<Due>, Abort> {
+    let remote = person.row.manager()?.map(|id| Remote::get(services, view, &person.key.0, &id)).transpose()?.flatten();
     let (Some(remote), Some(managed)) = (remote.filter(|remote| remote.source().can_be_asked()), person.row.managed)
     else {
         return Ok(None);
@@ -188,7 +186,21 @@ impl Asker<'_> {
         }
         // On the heap, so that other realms' requests need no room for it.
         Box::pin(async {
-            match self.view(Freshness::Linearizable, |view| due(self.services, view, realm, presented)).await? {
+            let find = |view: &View<'_>| {
+                let Some(realm) = realm::get(view, realm)? else { return Ok((None, Vec::new())) };
+                let holders = presented.holders(view, &realm, &self.services.keys)?;
+                let due = |user| due(self.services, view, user).transpose();
+                Ok((
+                    holders.user.and_then(due).transpose()?,
+                    holders.owners.into_iter().filter_map(due).collect::<Result<_, _>>()?,
+                ))
+            };
+            let (user, owners) = self.view(Freshness::Linearizable, find).await?;
+            // A missing owner is recorded in the state. The client keeps the scopes that an administrator granted.
+            for owner in &owners {
+                renew(self, owner, arrived).await?;
+            }
+            match user {
                 Some(due) => renew(self, &due, arrived).await,
                 None => Ok(true),
             }

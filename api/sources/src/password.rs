@@ -92,6 +92,10 @@ async fn elsewhere(
             }
             Ok(Verdict::Unknown) => {
                 remote.count("password", "refused");
+                if let Checker::Manager(_, user) = attempt.checker() {
+                    // Stops the user's sessions if they have left. The sign-in fails whatever the result.
+                    let _ = asker.confirm_user(realm, Presented::Password(user)).await;
+                }
                 // It has looked at the password, so the attempt counts whatever else is down.
                 if remote.source().kind == Kind::Endpoint {
                     failure = Some(None);

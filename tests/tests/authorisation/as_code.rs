@@ -252,6 +252,11 @@ async fn a_change_that_cannot_finish_writes_nothing_and_a_file_can_rename_a_grou
     let renamed = replaced.replace("lhc/exp: {}", "lhc/exp: {renamed_from: cms}");
     for (text, why) in [
         (replaced, "renamed_from"),
+        (
+            renamed.replace("exp/prod", "exp/run").replace("run: {}", "run: {renamed_from: cms/prod}"),
+            "write `renamed_from: lhc/exp/prod`",
+        ),
+        (renamed.replace("lhc/exp/prod: {}, ", ""), "which the files do not list"),
         (renamed.replace("group: lhc/exp", "group: cms"), "No such group: cms"),
         (renamed.replace("lhc: {}", "lhc: {}, cms: {}"), "A later step renames"),
         (CMS.replace("cms/prod: {}", "new: {}"), "Cedar policies of client todo (p.cedar)"),
@@ -297,5 +302,18 @@ async fn a_plan_says_what_users_lose_and_an_export_applies_to_another_realm() ->
     let copy = world.woadctl("config export copy")?;
     let sections = |text: &str| text.split_once("\ngroups:").map(|(_, rest)| rest.to_owned());
     ensure!(copy.contains("second_factor_groups: cms/prod") && sections(&copy) == sections(&exported), "{copy}");
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_file_that_renames_the_parent_group_of_a_source_must_say_so_there() -> Result<()> {
+    let world = World::new(1).await?;
+    let text = "groups: {uni: {}}\nidentity_managers: {uni: {preset: scim}}\n";
+    world.config("apply main", text)?;
+    let renamed = text.replace("uni: {}", "campus: {renamed_from: uni}");
+    world.refuses("plan main", &renamed, "add `group_parent: campus`")?;
+    let complete = renamed.replace("scim", "scim, group_parent: campus");
+    world.config("apply main", &complete)?;
+    ensure!(world.config("plan main", &complete)? == NOTHING);
     world.cluster.finish().await
 }

@@ -5,7 +5,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use http::Method;
 use serde_json::{Value, json};
-use woad_tests::{PASSWORD, Person};
+use woad_tests::{Client, PASSWORD, Person};
 
 use crate::mock_provider::MockProvider;
 use crate::provider::{mira, world};
@@ -111,5 +111,51 @@ async fn saml_linked_accounts_and_local_passwords_query_the_endpoint() -> Result
         let response = String::from_utf8(BASE64_STANDARD.decode(form.value("SAMLResponse"))?)?;
         ensure!(response.contains(status), "{response}");
     }
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_user_who_left_loses_their_tokens_and_their_client_even_if_the_name_is_reused() -> Result<()> {
+    let world = World::new(1).await?;
+    let service = MockProvider::start(&world).await?;
+    let settings = json!({ "endpoint": format!("{}/people", service.origin), "certificate": world.authority.pem(), "max_age": "0" });
+    world.connect("old", "endpoint", &settings).await?;
+    let respond = |status, id| {
+        for query in [PASSWORD, "ben"] {
+            service.answer(
+                &format!("/people?{query}"),
+                status,
+                with(&told("atlas"), &json!({ "id": id, "userid": "ben" })),
+            );
+        }
+    };
+    respond(200, 17);
+    let tokens = world.sign_in("ben").await?;
+    let create = async |id: &str, scope: &str| {
+        let client = json!({ "client_name": id, "grant_types": ["client_credentials"], "scope": scope });
+        let created =
+            world.call("POST", "/clients", &json!({ "client_id": id, "client": client })).await?.expect(201)?.json()?;
+        anyhow::Ok(Client {
+            id: id.to_owned(),
+            secret: created["client_secret"].as_str().unwrap_or_default().to_owned(),
+        })
+    };
+    let (job, admin) = (create("job", "compute.read").await?, create("admin", "iam:admin.write").await?);
+    let admin = world.at().ask_token(&admin, "iam:admin.write").await?.expect(200)?.json()?;
+    let path = format!("/iam/api/clients/job/owners/{}", world.user("ben").await?["id"].as_str().unwrap_or_default());
+    let request =
+        world.at().request(Method::POST, &path).bearer_auth(admin["access_token"].as_str().unwrap_or_default());
+    world.at().send(request).await?.expect(201)?;
+    world.call("PATCH", "/clients/job", &json!({ "owner_scope": "compute.read" })).await?.expect(200)?;
+    for (status, id, is_listed) in [(200, 17, true), (404, 17, false), (200, 99, false), (200, 17, true)] {
+        respond(status, id);
+        ensure!((world.at().ask_token(&job, "compute.read").await?.status == 200) == is_listed, "{status} {id}");
+    }
+    let userinfo =
+        async || world.at().send(world.at().request(Method::GET, "/userinfo").bearer_auth(&tokens.access)).await;
+    userinfo().await?.expect(200)?;
+    respond(404, 17);
+    ensure!(world.refusal("ben", PASSWORD).await? == 403);
+    userinfo().await?.expect(401)?;
     world.cluster.finish().await
 }

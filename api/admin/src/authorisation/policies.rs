@@ -63,6 +63,7 @@ pub(super) async fn save(call: Call<Change>) -> Result<Json<SavedPolicies>, Prob
 
 pub(super) async fn dry_run(call: Call<PolicyDryRun>) -> Result<Json<Table>, Problem> {
     let checked = check(&call, &call.body.change).await?;
+    call.ask(|view, realm| checked.check_entities(view, realm, call.parameter(1))).await?;
     let trial = aside(|| PolicyTrial::new(checked, &call.body.questions)).map_err(DomainError::from)?;
     fill(&call, trial.begin(&call.realm_id()?, call.parameter(1), call.text("after"), &call.caller)).await
 }

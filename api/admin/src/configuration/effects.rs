@@ -3,6 +3,7 @@
 use raft_store_core::{Read as _, Tx, View};
 use serde_json::Value;
 use woad_authorisation::role;
+use woad_identity::group::GroupWords;
 use woad_identity::references::{OnDelete, ReferrerKind, Referrers, Target};
 use woad_identity::{GroupId, rules};
 use woad_wire::configuration::{Action, Difference, Section, Step};
@@ -39,7 +40,7 @@ fn describe_deletion(view: &View<'_>, asking: &Asking, step: &Step, old: &Item) 
         Section::IdentityManagers => Some(Target::IdentitySource(step.name.clone())),
         Section::Scopes => Some(Target::Scope(step.name.clone())),
         Section::Clients => {
-            effects.push("its tokens are revoked, and users can no longer sign in to it".to_owned());
+            effects.push("its tokens are revoked, and users lose their sign-in to it and all its roles".to_owned());
             Some(Target::Client(step.name.clone()))
         }
         Section::ApplicationPolicies => return Ok(vec!["every decision of this client becomes a denial".to_owned()]),
@@ -102,7 +103,21 @@ fn describe_change(view: &View<'_>, asking: &Asking, section: Section, change: &
             "decisions may change: woadctl app-policy save --dry-run lists the users".to_owned()
         }
         (Section::Groups, GROUP_NAME) => {
-            format!("{} get the new name in their tokens", members(view, asking, from.as_str().unwrap_or_default())?)
+            let [former, name] = [from, to].map(|name| name.as_str().unwrap_or_default());
+            let [old_parent, parent] = [former, name].map(|name| name.rsplit_once('/').map(|(parent, _)| parent));
+            let joins = parent
+                .filter(|_| parent != old_parent)
+                .map(|parent| format!(", and join {parent} with its roles and denials"));
+            format!("{} get the new name in their tokens{}", members(view, asking, former)?, joins.unwrap_or_default())
+        }
+        (Section::IdentityManagers, "group_parent") => {
+            "its users move to new groups, without the roles and policies of their current ones".to_owned()
+        }
+        (Section::Settings, "default_groups" | "registration_groups") => {
+            let Ok(groups) = GroupWords::parse(to.as_str().unwrap_or_default()) else { return Ok(None) };
+            let missing = groups.find(view, &asking.realm)?.1;
+            return Ok((!missing.is_empty())
+                .then(|| format!("{field}: no effect for groups that do not exist: {}", missing.join(", "))));
         }
         (Section::Settings, "second_factor_for" | "second_factor_groups")
         | (Section::Clients, "require_second_factor")

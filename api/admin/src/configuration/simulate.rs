@@ -1,11 +1,13 @@
 //! Plans a whole change by applying its items in a sandbox, in the order in which `woadctl config apply` does.
 
+use std::collections::BTreeSet;
+
 use raft_store_core::{Freshness, Sandbox, TxDecision, View};
 use serde_json::Value;
 use woad_http::{Problem, aside};
 use woad_identity::access::Right;
-use woad_identity::{applied, client, step};
-use woad_wire::configuration::{Action, Items, Plan, Refusal, Section, Step, Wanted};
+use woad_identity::{GroupId, applied, client, step};
+use woad_wire::configuration::{Action, Items, Plan, RENAMED_FROM, Refusal, Section, Step, Wanted};
 
 use super::item::{Asking, Item, Outcome, seen};
 use super::plan::{as_wanted, name_authors, rehearse, undoes};
@@ -71,6 +73,24 @@ impl SimulatedItem<'_> {
         Ok(())
     }
 
+    /// Checks that the group which this item meant in the first state has its new name in the last, or is deleted. Renaming its
+    /// parent changes the name by which the item finds it.
+    fn verify_group(&mut self, [first, last]: [&View<'_>; 2], asking: &Asking, listed: &BTreeSet<&str>) -> Outcome<()> {
+        let stored = step::answered(section::read_before(first, asking, self.wanted))?.unwrap_or_default();
+        let Some(id) = stored.and_then(|group| GroupId::parse(&group.object).ok()) else { return Ok(()) };
+        let Some(name) = asking.see(last)?.full_name(id)? else { return Ok(()) };
+        match &self.wanted.fields {
+            None if !listed.contains(name.as_str()) => {
+                self.refuse(format!("This group becomes {name}, which the files do not list: add it, or delete it in a separate change"));
+            }
+            Some(fields) if fields.contains_key(RENAMED_FROM) && name != self.wanted.name => self.refuse(format!(
+                "Another step renames this group to {name}. If that step renames its parent, write `{RENAMED_FROM}: {name}`"
+            )),
+            _ => {}
+        }
+        Ok(())
+    }
+
     /// Checks the item in the final state.
     fn verify(&mut self, view: &View<'_>, asking: &Asking) -> Outcome<()> {
         let item = self.read(view, asking)?;
@@ -109,7 +129,12 @@ fn run(
         }
     }
     let last = sandbox.view()?;
+    let groups = items.iter().filter(|item| item.section == Section::Groups && item.fields.is_some());
+    let listed = groups.map(|group| group.name.as_str()).collect();
     for item in &mut all {
+        if item.wanted.section == Section::Groups && item.refusal().is_none() {
+            item.verify_group([view, &last], asking, &listed)?;
+        }
         match item.refusal() {
             Some(refusal) => item.refuse(refusal.detail.clone()),
             None => item.verify(&last, asking)?,

@@ -111,9 +111,12 @@ impl Asker {
         Ok(engine.prepare(action, resource, context, &NamedUsers::load(read, &self.0, engine, request)?))
     }
 
-    fn subject(&self, read: &impl Read, id: &str) -> Result<Result<Subject, Reason>, Abort> {
+    fn subject(&self, read: &impl Read, engine: &Engine, id: &str) -> Result<Result<Subject, Reason>, Abort> {
         let UserMatch::Found(person) = find_user(read, &self.0, id)? else { return Ok(Err(Reason::UnknownSubject)) };
-        Ok(Subject::of(read, &self.0, &person)?.ok_or(Reason::InactiveSubject))
+        Ok(Subject::of(read, &self.0, &person)?
+            .map(|subject| subject.with_resolved_users(read, &self.0, engine))
+            .transpose()?
+            .ok_or(Reason::InactiveSubject))
     }
 
     /// Who can give a role or a group; `None`: there is none of this name.
@@ -152,7 +155,7 @@ impl Asker {
             Ok(prepared) => prepared,
             Err(no) => return Ok(Err(no.into())),
         };
-        let subject = match self.subject(read, person)? {
+        let subject = match self.subject(read, engine, person)? {
             Ok(subject) => subject,
             Err(reason) => return Ok(Err(reason.into())),
         };
@@ -174,7 +177,7 @@ impl Asker {
         person: &str,
         (resource, context): (&Resource, &Map<String, Value>),
     ) -> Result<Vec<String>, Abort> {
-        let Ok(subject) = self.subject(read, person)? else { return Ok(Vec::new()) };
+        let Ok(subject) = self.subject(read, engine, person)? else { return Ok(Vec::new()) };
         let mut permitted = Vec::new();
         for action in engine.actions_for(&resource.kind) {
             if self
@@ -204,6 +207,8 @@ impl Asker {
         for (place, person) in people.iter().enumerate() {
             found.extend(
                 Subject::of(view, &self.0, person)?
+                    .map(|subject| subject.with_resolved_users(view, &self.0, engine))
+                    .transpose()?
                     .filter(|subject| prepared.decide(subject).is_ok())
                     .map(|subject| subject.id),
             );

@@ -17,7 +17,7 @@ use super::place::located;
 use super::question::{No, Question, Reason, Resource};
 use super::schema::{Action, Schema};
 use super::subject::Subject;
-use super::value::{attributes, resolved_uid, uid};
+use super::value::{Aliases, attributes, resolved_uid, uid};
 use crate::refused::Refused;
 
 /// The ending of the schema's file.
@@ -25,8 +25,8 @@ pub(super) const SCHEMA: &str = ".cedarschema";
 /// How deep an expression may be; each `&&` of a chain counts. Cedar recurses.
 pub(super) const MAX_DEPTH: usize = 100;
 /// The property of a resource that lists what it lies in.
-const PARENTS: &str = "parents";
-const MAX_PARENTS: usize = 100;
+pub(super) const PARENTS: &str = "parents";
+pub(super) const MAX_PARENTS: usize = 100;
 
 /// The compiled policies of one client.
 #[derive(Debug)]
@@ -163,12 +163,17 @@ impl Engine {
         found.into_iter().map(question).collect()
     }
 
-    fn parents(&self, resource: &Resource) -> Option<Vec<EntityUid>> {
+    fn parents(&self, resource: &Resource, aliases: &Aliases) -> Option<Vec<EntityUid>> {
         let Some(given) = resource.properties.get(PARENTS).filter(|given| !given.is_null()) else {
             return Some(Vec::new());
         };
-        let parent =
-            |one: &Value| Some(uid(&self.schema.entities.get(one.get("type")?.as_str()?)?.0, one.get("id")?.as_str()?));
+        let parent = |one: &Value| {
+            Some(resolved_uid(
+                &self.schema.entities.get(one.get("type")?.as_str()?)?.0,
+                one.get("id")?.as_str()?,
+                aliases,
+            ))
+        };
         given.as_array().filter(|all| all.len() <= MAX_PARENTS)?.iter().map(parent).collect()
     }
 
@@ -193,7 +198,7 @@ impl Engine {
             attributes(shape, &resource.properties, aliases).map_err(|name| wrong("resource.properties", name))?;
         let context = attributes(&action.context, context, aliases).map_err(|name| wrong("context", name))?;
         let context = Context::from_pairs(context).map_err(|error| No::invalid(error.to_string()))?;
-        let mut parents = self.parents(resource).ok_or_else(|| {
+        let mut parents = self.parents(resource, aliases).ok_or_else(|| {
             No::invalid(format!("resource.properties.parents lists at most {MAX_PARENTS} entities, each with a type of the schema and an id"))
         })?;
         // The index would not see it if a resource put a group into a role.
@@ -209,6 +214,10 @@ impl Engine {
                 properties.extend(stored);
                 parents.extend(memberships);
             } else {
+                // The index needs all ancestors of the resource.
+                if parents.contains(&id) {
+                    parents.extend(memberships.iter().cloned());
+                }
                 users.insert(
                     id.clone(),
                     Entity::new(id, stored, memberships).map_err(|error| No::invalid(error.to_string()))?,

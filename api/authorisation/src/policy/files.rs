@@ -216,11 +216,23 @@ impl Change {
     }
 }
 
+impl Checked {
+    /// Checks that the groups, roles and users in the changed files exist. Saving does so too.
+    pub fn check_entities(&self, read: &impl Read, realm: &RealmId, client: &str) -> Done<()> {
+        let client = find::client(read, realm, client)?;
+        for file in self.after.files.iter().filter(|(name, text)| self.before.files.get(*name) != Some(text)) {
+            if let Some(defect) = unknown_entities(read, &client, file, REALM_TYPES)?.into_iter().next() {
+                return Refused::from(defect).stop();
+            }
+        }
+        Ok(())
+    }
+}
+
 /// Puts a change into force, at every node with the next question. Answers with the version, which is the old one if nothing changes.
 pub fn save(tx: &mut Tx<'_>, realm: &RealmId, client: &str, checked: &Checked, caller: &Caller) -> Done<u64> {
     let allowed = find::may(tx, realm, caller, Right::Administer)?;
-    let (stored_client, Checked { before, after, .. }) = (find::client(tx, realm, client)?, checked);
-    let client = stored_client.key.1.clone();
+    let (client, Checked { before, after, .. }) = (find::client(tx, realm, client)?.key.1, checked);
     let old = in_force(tx, realm, &client)?;
     // The number does not change when a group is renamed, and may return when the client is deleted and created again.
     let is_kept =
@@ -231,11 +243,7 @@ pub fn save(tx: &mut Tx<'_>, realm: &RealmId, client: &str, checked: &Checked, c
     if before.files == after.files {
         return Ok(old);
     }
-    for file in after.files.iter().filter(|(name, text)| before.files.get(*name) != Some(text)) {
-        if let Some(defect) = unknown_entities(tx, &stored_client, file, REALM_TYPES)?.into_iter().next() {
-            return Refused::from(defect).stop();
-        }
-    }
+    checked.check_entities(tx, realm, client.as_str())?;
     policy_set::guard_against_group_changes(tx, realm)?;
     let bindings = after.bind(tx.unguarded(), realm)?;
     let (version, mut files) = (old + 1, after.written.clone());

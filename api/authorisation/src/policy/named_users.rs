@@ -8,7 +8,7 @@ use woad_identity::client::Clients;
 use woad_identity::user::Users;
 use woad_identity::{UserId, domain};
 
-use super::engine::Engine;
+use super::engine::{Engine, MAX_PARENTS, PARENTS};
 use super::question::Resource;
 use super::subject::Subject;
 use super::value::{Aliases, Shape, Type};
@@ -33,6 +33,47 @@ pub(super) fn find_user(read: &impl Read, client: &Stored<Clients>, id: &str) ->
         (Some(one), Some(other)) if one.key != other.key => UserMatch::Ambiguous,
         (user, _) => user.map(Box::new).map_or(UserMatch::Unknown, UserMatch::Found),
     })
+}
+
+/// The entity id of the user who was found by `id`. A policy from 0.3 may compare a value with a user name, and must still match.
+fn entity_id(
+    read: &impl Read,
+    client: &Stored<Clients>,
+    engine: &Engine,
+    id: &str,
+    user: &Stored<Users>,
+) -> Result<String, Abort> {
+    Ok(if engine.user_literals.contains(id) {
+        id.to_owned()
+    } else {
+        domain::client::subject(read, client, user.key.1)?.to_string()
+    })
+}
+
+impl Subject {
+    /// Resolves the attributes of type `User` or `Set<User>` like the values of a request, with which policies compare them.
+    pub(crate) fn with_resolved_users(
+        mut self,
+        read: &impl Read,
+        client: &Stored<Clients>,
+        engine: &Engine,
+    ) -> Result<Self, Abort> {
+        let is_user = |kind: &Type| matches!(kind, Type::Entity(kind) if *kind == engine.schema.user);
+        let resolve = |id: &str| match find_user(read, client, id)? {
+            UserMatch::Found(user) => entity_id(read, client, engine, id, &user),
+            UserMatch::Unknown | UserMatch::Ambiguous => Ok(id.to_owned()),
+        };
+        for (name, kind) in engine.schema.entities.get("User").into_iter().flat_map(|(_, shape)| shape) {
+            match (self.attributes.get_mut(name), kind) {
+                (Some(text), Type::Set(element)) if is_user(element) => {
+                    *text = text.split(',').map(str::trim).map(resolve).collect::<Result<Vec<_>, _>>()?.join(",");
+                }
+                (Some(text), kind) if is_user(kind) => *text = resolve(text)?,
+                _ => {}
+            }
+        }
+        Ok(self)
+    }
 }
 
 /// The ids of users, each with whether a policy can read the user. Members of a set can only be compared.
@@ -83,21 +124,20 @@ impl NamedUsers {
             mentions.add_record(&action.context, context, true);
         }
         mentions.0.extend((resource.kind == "User").then_some((resource.id.as_str(), true)));
+        let parents =
+            resource.properties.get(PARENTS).and_then(Value::as_array).into_iter().flatten().take(MAX_PARENTS);
+        let parents = parents.filter(|parent| parent.get("type").is_some_and(|kind| kind == "User"));
+        mentions.0.extend(parents.filter_map(|parent| Some((parent.get("id")?.as_str()?, true))));
         let mut users = Self::default();
         for (id, is_readable) in mentions.0 {
             match find_user(read, client, id)? {
                 UserMatch::Unknown => {}
                 UserMatch::Ambiguous => users.ambiguous = Some(id.to_owned()),
                 UserMatch::Found(user) => {
-                    // A policy from 0.3 may compare a property with a user name, and must still match.
-                    let is_literal = engine.user_literals.contains(id);
-                    let subject = if is_literal {
-                        id.to_owned()
-                    } else {
-                        domain::client::subject(read, client, user.key.1)?.to_string()
-                    };
+                    let subject = entity_id(read, client, engine, id, &user)?;
                     if is_readable {
-                        users.subjects.push(Subject { id: subject.clone(), ..Subject::load(read, client, &user)? });
+                        let loaded = Subject::load(read, client, &user)?.with_resolved_users(read, client, engine)?;
+                        users.subjects.push(Subject { id: subject.clone(), ..loaded });
                     }
                     users.aliases.insert(id.to_owned(), subject);
                 }

@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use woad_identity::group::{self, GroupPatch, NewGroup};
 use woad_identity::policy_set::{PolicyFile, PolicyFiles, PolicyVersions};
 use woad_identity::step::Step as _;
-use woad_identity::user::Users;
+use woad_identity::user::{Provenance, Users};
 use woad_identity::{Caller, ClientId, GroupId};
 
 use super::tests::{ALL, change, question};
@@ -14,7 +14,7 @@ use crate::testing::{BEN, MIRA, World, cells, refused, root, vo};
 
 const SCHEMA: &str = "entity Drive; entity Folder in [Drive] { open: Bool };
     entity User in [Group, Role] { userName: String, email?: String, boss?: User };
-    entity Page in [Folder] { author: User, readers: Set<User>, folder: Folder, drive: Drive } tags String;
+    entity Page in [Folder, User] { author: User, readers: Set<User>, folder: Folder, drive: Drive } tags String;
     action read appliesTo { principal: User, resource: [Page], context: { via?: { by: User } } };
     action view appliesTo { principal: User, resource: User };";
 
@@ -124,6 +124,7 @@ fn users_in_a_request_have_their_groups_and_attributes() {
     let world = World::new();
     world.join(BEN, world.group(1, "embargoed", None));
     world.set_person_active(BEN, false);
+    world.attribute(MIRA, ("boss", "ben"), Provenance::Administrator);
     let literal = format!(r#"resource.author.userName == User::"{BEN}".userName"#);
     for (condition, banned, other) in [
         (r#"resource.author in Group::"embargoed""#, ("ben", BEN), "mira"),
@@ -132,10 +133,13 @@ fn users_in_a_request_have_their_groups_and_attributes() {
         (r#"resource.drive in Drive::"d" && resource.author == principal"#, ("mira", MIRA), "ben"),
         ("resource.readers.contains(principal)", ("mira", MIRA), "ben"),
         (&literal, ("ben", BEN), "ada"),
+        ("principal has boss && principal.boss == resource.author", ("ben", BEN), "ada"),
+        ("resource in principal", ("mira", MIRA), "ben"),
+        (r#"resource in Group::"embargoed""#, ("ben", BEN), "mira"),
     ] {
         world.save(SCHEMA, &forbid(condition)).unwrap();
         let reasons = [banned.0, &banned.1.to_string(), other].map(|user| {
-            let mut request = question("read", &json!({ "author": user, "readers": [user], "drive": "d" }));
+            let mut request = question("read", &json!({ "author": user, "readers": [user], "parents": [{ "type": "User", "id": user }], "drive": "d" }));
             request.context.insert("via".into(), json!({ "by": user }));
             world.ask("mira", &request)["reason"].clone()
         });

@@ -58,7 +58,7 @@ impl World {
             .map_or_else(|no| json!(no), |()| json!(true))
     }
 
-    fn attribute(&self, person: UserId, (name, value): (&str, &str), provenance: Provenance) {
+    pub(super) fn attribute(&self, person: UserId, (name, value): (&str, &str), provenance: Provenance) {
         let attribute = Attribute { name: name.into(), value: value.into(), ..Attribute::default() };
         self.decided(|tx| {
             user::set_attribute(tx, &realm::get(tx, &vo())?.unwrap(), person, &attribute, provenance, &root())

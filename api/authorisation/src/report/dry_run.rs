@@ -85,6 +85,7 @@ impl PolicyTrial {
             for question in &self.questions {
                 let words = || format!("{} {}:{}", question.action, question.resource.kind, question.resource.id);
                 let permits = |engine: &Engine| {
+                    let subject = subject.clone().with_resolved_users(view, &client, engine)?;
                     NamedUsers::load(view, &client, engine, question.parts())
                         .map(|users| engine.permits(&subject, question, &users))
                 };

@@ -155,6 +155,9 @@ async fn apply(visitor: &Visitor, id: &str) -> Result<Result<Option<Table>, Doma
     if !visitor.form().has("dry-run") {
         return Ok(panel::change(visitor, |tx| policy::save(tx, realm, id, &checked, caller)).await?.map(|_| None));
     }
+    if let Err(refused) = panel::look(visitor, |view| checked.check_entities(view, realm, id)).await? {
+        return Ok(Err(refused));
+    }
     match aside(|| PolicyTrial::new(checked, &[])) {
         Ok(trial) => Ok(panel::fill(visitor, trial.begin(realm, id, None, caller)).await?.map(Some)),
         Err(refused) => Ok(Err(refused.into())),

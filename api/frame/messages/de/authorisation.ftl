@@ -204,9 +204,9 @@ weak-local-password = Diese Person hat ein lokales Passwort, das ihren Anmeldedi
 weak-local-password-cure = Lassen Sie das Passwort entfernen, oder erlauben Sie lokale Passwörter für diesen Dienst.
 weak-power-by-secret = Ein geteiltes Geheimnis allein gibt ihr Macht über alle Konten.
 weak-power-by-secret-cure = Lassen Sie sie sich mit Schlüssel oder Zertifikat ausweisen.
-weak-all-roles = It can get its users’ roles in every other application. = Elle peut obtenir les rôles de ses utilisateurs dans toutes les autres applications.
-weak-all-roles-cure = List the applications that it calls in its settings. = Indiquez dans ses paramètres les applications qu’elle appelle.
-weak-unresolved-reference = It refers to a group, role, application or identity source that does not exist. = La référence vise un groupe, un rôle, une application ou une source d’identités qui n’existe pas.
-weak-unresolved-reference-cure = Correct or remove the reference. = Corrigez ou supprimez la référence.
-weak-ineffective-policy = A policy names an unknown user, or reads data that is not available. = Une politique cite un utilisateur inconnu ou lit des données indisponibles.
-weak-ineffective-policy-cure = Correct the policy. A ban of this kind denies nothing. = Corrigez la politique. Une telle interdiction reste sans effet.
+weak-all-roles = Sie kann die Rollen ihrer Benutzer in jeder anderen Anwendung erhalten.
+weak-all-roles-cure = Tragen Sie in ihren Einstellungen die Anwendungen ein, die sie aufruft.
+weak-unresolved-reference = Der Verweis gilt einer Gruppe, Rolle, Anwendung oder Identitätsquelle, die es nicht gibt.
+weak-unresolved-reference-cure = Korrigieren oder entfernen Sie den Verweis.
+weak-ineffective-policy = Eine Richtlinie nennt einen unbekannten Benutzer oder liest Daten, die nicht verfügbar sind.
+weak-ineffective-policy-cure = Korrigieren Sie die Richtlinie. Ein solches Verbot bleibt wirkungslos.

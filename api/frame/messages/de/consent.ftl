@@ -19,3 +19,4 @@ consent-allow = Erlauben
 consent-deny = Ablehnen
 consent-signed-in = Angemeldet als { $user }.
 consent-not-you = Nicht Sie?
+consent-any-application = alle Anwendungen

@@ -231,5 +231,5 @@ history-review-approve = Dem Entzug der Zugriffe in der Überprüfung { $text } 
 history-review-close = Die Überprüfung { $text } ist beendet
 history-organisation-set = Die Organisation von { $group } wurde angelegt oder geändert
 history-organisation-delete = { $group } ist keine Organisation mehr
-history-user-expire = The account of { $person } expired = Le compte de { $person } a expiré
-history-group-expire-member = The membership of { $person } in { $group } expired = L’appartenance de { $person } à { $group } a expiré
+history-user-expire = Das Konto von { $person } ist abgelaufen
+history-group-expire-member = Die Mitgliedschaft von { $person } in { $group } ist abgelaufen

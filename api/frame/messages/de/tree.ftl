@@ -203,19 +203,19 @@ group-page-delete-first =
     }
 group-page-deleted = { $group } ist gelöscht.
 group-page-not-deleted = Die Gruppe ist noch da: Darunter hat sich etwas geändert, oder nur die Administration kann sie löschen.
-referrers-refuse = It cannot be deleted while it is used here: { $list }. = Suppression impossible tant que ces éléments y font référence : { $list }.
-referrers-cascade = This also removes: { $list }. = Cela supprime aussi : { $list }.
-referrer-setting = setting { $name } = paramètre { $name }
-referrer-source = identity source { $name } = source d’identités { $name }
-referrer-scope-policy = access rule { $name } = règle d’accès { $name }
-referrer-exchange-policy = exchange rule { $name } = règle d’échange { $name }
-referrer-cedar = policies of { $name } = politiques de { $name }
-referrer-subscription = event subscription { $name } = abonnement aux événements { $name }
-referrer-organisation = organisation { $name } = l’organisation { $name }
-referrer-vo = virtual organisation { $name } = organisation virtuelle { $name }
-referrer-client = entry in application { $name } = entrée dans l’application { $name }
-referrer-role = role { $name } = rôle { $name }
-referrer-assignment = assignment of role { $name } = attribution du rôle { $name }
-group-name-locked = A virtual organisation or an identity source finds this group by its name, so it cannot be renamed or moved. = Une organisation virtuelle ou une source d’identités trouve ce groupe par son nom. Il ne peut être ni renommé ni déplacé.
-group-name-not-migrated = This group can be renamed or moved once the operators have finished the upgrade. = Ce groupe pourra être renommé ou déplacé une fois la mise à niveau terminée.
-group-name-reserved = A setting or policy refers to a missing group of this name. Choose another name, or ask an administrator. = Un paramètre ou une politique fait référence à un groupe manquant de ce nom. Choisissez un autre nom ou contactez un administrateur.
+referrers-refuse = Löschen ist nicht möglich, solange es hier verwendet wird: { $list }.
+referrers-cascade = Damit entfällt auch: { $list }.
+referrer-setting = Einstellung { $name }
+referrer-source = Identitätsquelle { $name }
+referrer-scope-policy = Zugriffsregel { $name }
+referrer-exchange-policy = Tauschregel { $name }
+referrer-cedar = Richtlinien von { $name }
+referrer-subscription = Ereignisabonnement { $name }
+referrer-organisation = Organisation { $name }
+referrer-vo = virtuelle Organisation { $name }
+referrer-client = Eintrag in der Anwendung { $name }
+referrer-role = Rolle { $name }
+referrer-assignment = Zuweisung der Rolle { $name }
+group-name-locked = Eine virtuelle Organisation oder eine Identitätsquelle findet diese Gruppe über ihren Namen. Sie lässt sich daher weder umbenennen noch verschieben.
+group-name-not-migrated = Diese Gruppe lässt sich umbenennen oder verschieben, sobald die Aktualisierung abgeschlossen ist.
+group-name-reserved = Eine Einstellung oder Richtlinie verweist auf eine fehlende Gruppe dieses Namens. Wählen Sie einen anderen Namen oder fragen Sie die Administration.

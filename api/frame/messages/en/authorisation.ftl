@@ -204,9 +204,9 @@ weak-local-password = This user has a local password, which bypasses their sign-
 weak-local-password-cure = Have the password removed, or allow local passwords for that service.
 weak-power-by-secret = A shared secret alone gives it power over all accounts.
 weak-power-by-secret-cure = Let it prove itself with a key or a certificate.
-weak-all-roles = It can get its users’ roles in every other application. = Sie kann die Rollen ihrer Benutzer in jeder anderen Anwendung erhalten.
-weak-all-roles-cure = List the applications that it calls in its settings. = Tragen Sie in ihren Einstellungen die Anwendungen ein, die sie aufruft.
-weak-unresolved-reference = It refers to a group, role, application or identity source that does not exist. = Der Verweis gilt einer Gruppe, Rolle, Anwendung oder Identitätsquelle, die es nicht gibt.
-weak-unresolved-reference-cure = Correct or remove the reference. = Korrigieren oder entfernen Sie den Verweis.
-weak-ineffective-policy = A policy names an unknown user, or reads data that is not available. = Eine Richtlinie nennt einen unbekannten Benutzer oder liest Daten, die nicht verfügbar sind.
-weak-ineffective-policy-cure = Correct the policy. A ban of this kind denies nothing. = Korrigieren Sie die Richtlinie. Ein solches Verbot bleibt wirkungslos.
+weak-all-roles = It can get its users’ roles in every other application.
+weak-all-roles-cure = List the applications that it calls in its settings.
+weak-unresolved-reference = It refers to a group, role, application or identity source that does not exist.
+weak-unresolved-reference-cure = Correct or remove the reference.
+weak-ineffective-policy = A policy names an unknown user, or reads data that is not available.
+weak-ineffective-policy-cure = Correct the policy. A ban of this kind denies nothing.

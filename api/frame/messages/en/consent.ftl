@@ -19,3 +19,4 @@ consent-allow = Allow
 consent-deny = Deny
 consent-signed-in = Signed in as { $user }.
 consent-not-you = Not you?
+consent-any-application = any application

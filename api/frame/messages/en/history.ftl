@@ -231,5 +231,5 @@ history-review-approve = The revocations of review { $text } were approved
 history-review-close = Review { $text } ended
 history-organisation-set = The organisation of { $group } was made or changed
 history-organisation-delete = { $group } is no organisation any more
-history-user-expire = The account of { $person } expired = Das Konto von { $person } ist abgelaufen
-history-group-expire-member = The membership of { $person } in { $group } expired = Die Mitgliedschaft von { $person } in { $group } ist abgelaufen
+history-user-expire = The account of { $person } expired
+history-group-expire-member = The membership of { $person } in { $group } expired

@@ -203,19 +203,19 @@ group-page-delete-first =
     }
 group-page-deleted = { $group } is deleted.
 group-page-not-deleted = The group is still there: something below it has changed, or only an administrator can delete it.
-referrers-refuse = It cannot be deleted while it is used here: { $list }. = Löschen ist nicht möglich, solange es hier verwendet wird: { $list }.
-referrers-cascade = This also removes: { $list }. = Damit entfällt auch: { $list }.
-referrer-setting = setting { $name } = Einstellung { $name }
-referrer-source = identity source { $name } = Identitätsquelle { $name }
-referrer-scope-policy = access rule { $name } = Zugriffsregel { $name }
-referrer-exchange-policy = exchange rule { $name } = Tauschregel { $name }
-referrer-cedar = policies of { $name } = Richtlinien von { $name }
-referrer-subscription = event subscription { $name } = Ereignisabonnement { $name }
-referrer-organisation = organisation { $name } = Organisation { $name }
-referrer-vo = virtual organisation { $name } = virtuelle Organisation { $name }
-referrer-client = entry in application { $name } = Eintrag in der Anwendung { $name }
-referrer-role = role { $name } = Rolle { $name }
-referrer-assignment = assignment of role { $name } = Zuweisung der Rolle { $name }
-group-name-locked = A virtual organisation or an identity source finds this group by its name, so it cannot be renamed or moved. = Eine virtuelle Organisation oder eine Identitätsquelle findet diese Gruppe über ihren Namen. Sie lässt sich daher weder umbenennen noch verschieben.
-group-name-not-migrated = This group can be renamed or moved once the operators have finished the upgrade. = Diese Gruppe lässt sich umbenennen oder verschieben, sobald die Aktualisierung abgeschlossen ist.
-group-name-reserved = A setting or policy refers to a missing group of this name. Choose another name, or ask an administrator. = Eine Einstellung oder Richtlinie verweist auf eine fehlende Gruppe dieses Namens. Wählen Sie einen anderen Namen oder fragen Sie die Administration.
+referrers-refuse = It cannot be deleted while it is used here: { $list }.
+referrers-cascade = This also removes: { $list }.
+referrer-setting = setting { $name }
+referrer-source = identity source { $name }
+referrer-scope-policy = access rule { $name }
+referrer-exchange-policy = exchange rule { $name }
+referrer-cedar = policies of { $name }
+referrer-subscription = event subscription { $name }
+referrer-organisation = organisation { $name }
+referrer-vo = virtual organisation { $name }
+referrer-client = entry in application { $name }
+referrer-role = role { $name }
+referrer-assignment = assignment of role { $name }
+group-name-locked = A virtual organisation or an identity source finds this group by its name, so it cannot be renamed or moved.
+group-name-not-migrated = This group can be renamed or moved once the operators have finished the upgrade.
+group-name-reserved = A setting or policy refers to a missing group of this name. Choose another name, or ask an administrator.

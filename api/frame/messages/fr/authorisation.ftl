@@ -204,9 +204,9 @@ weak-local-password = Cette personne a un mot de passe local, qui contourne son 
 weak-local-password-cure = Faites supprimer le mot de passe, ou autorisez les mots de passe locaux pour ce service.
 weak-power-by-secret = Un simple secret partagé lui donne pouvoir sur tous les comptes.
 weak-power-by-secret-cure = Faites-la s’authentifier par une clé ou un certificat.
-weak-all-roles = It can get its users’ roles in every other application. = Può ottenere i ruoli dei suoi utenti in ogni altra applicazione.
-weak-all-roles-cure = List the applications that it calls in its settings. = Occorre elencare nelle impostazioni le applicazioni che chiama.
-weak-unresolved-reference = It refers to a group, role, application or identity source that does not exist. = Fa riferimento a un gruppo, un ruolo, un’applicazione o una fonte di identità che non esiste.
-weak-unresolved-reference-cure = Correct or remove the reference. = Occorre correggere o rimuovere il riferimento.
-weak-ineffective-policy = A policy names an unknown user, or reads data that is not available. = Un criterio cita un utente sconosciuto o legge dati non disponibili.
-weak-ineffective-policy-cure = Correct the policy. A ban of this kind denies nothing. = Occorre correggere il criterio. Un divieto di questo tipo non ha effetto.
+weak-all-roles = Elle peut obtenir les rôles de ses utilisateurs dans toutes les autres applications.
+weak-all-roles-cure = Indiquez dans ses paramètres les applications qu’elle appelle.
+weak-unresolved-reference = La référence vise un groupe, un rôle, une application ou une source d’identités qui n’existe pas.
+weak-unresolved-reference-cure = Corrigez ou supprimez la référence.
+weak-ineffective-policy = Une politique cite un utilisateur inconnu ou lit des données indisponibles.
+weak-ineffective-policy-cure = Corrigez la politique. Une telle interdiction reste sans effet.

@@ -19,3 +19,4 @@ consent-allow = Autoriser
 consent-deny = Refuser
 consent-signed-in = Vous utilisez le compte { $user }.
 consent-not-you = Ce n’est pas vous ?
+consent-any-application = toute application

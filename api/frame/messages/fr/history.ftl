@@ -231,5 +231,5 @@ history-review-approve = Les retraits de la revue { $text } ont été approuvés
 history-review-close = La revue { $text } est terminée
 history-organisation-set = L’organisation de { $group } a été créée ou modifiée
 history-organisation-delete = { $group } n’est plus une organisation
-history-user-expire = The account of { $person } expired = L’account di { $person } è scaduto
-history-group-expire-member = The membership of { $person } in { $group } expired = L’appartenenza di { $person } a { $group } è scaduta
+history-user-expire = Le compte de { $person } a expiré
+history-group-expire-member = L’appartenance de { $person } à { $group } a expiré

@@ -203,19 +203,19 @@ group-page-delete-first =
     }
 group-page-deleted = { $group } : groupe supprimé.
 group-page-not-deleted = Le groupe existe toujours : un sous-groupe a changé, ou seul un administrateur peut le supprimer.
-referrers-refuse = It cannot be deleted while it is used here: { $list }. = Impossibile eliminare finché è in uso qui: { $list }.
-referrers-cascade = This also removes: { $list }. = Viene rimosso anche: { $list }.
-referrer-setting = setting { $name } = impostazione { $name }
-referrer-source = identity source { $name } = fonte di identità { $name }
-referrer-scope-policy = access rule { $name } = regola di accesso { $name }
-referrer-exchange-policy = exchange rule { $name } = regola di scambio { $name }
-referrer-cedar = policies of { $name } = criteri di { $name }
-referrer-subscription = event subscription { $name } = sottoscrizione agli eventi { $name }
-referrer-organisation = organisation { $name } = organizzazione { $name }
-referrer-vo = virtual organisation { $name } = organizzazione virtuale { $name }
-referrer-client = entry in application { $name } = voce nell’applicazione { $name }
-referrer-role = role { $name } = ruolo { $name }
-referrer-assignment = assignment of role { $name } = assegnazione del ruolo { $name }
-group-name-locked = A virtual organisation or an identity source finds this group by its name, so it cannot be renamed or moved. = Un’organizzazione virtuale o una fonte di identità trova questo gruppo per nome. Non può essere rinominato né spostato.
-group-name-not-migrated = This group can be renamed or moved once the operators have finished the upgrade. = Il gruppo potrà essere rinominato o spostato al termine dell’aggiornamento.
-group-name-reserved = A setting or policy refers to a missing group of this name. Choose another name, or ask an administrator. = Un’impostazione o un criterio fa riferimento a un gruppo mancante con questo nome. Occorre un altro nome o un amministratore.
+referrers-refuse = Suppression impossible tant que ces éléments y font référence : { $list }.
+referrers-cascade = Cela supprime aussi : { $list }.
+referrer-setting = paramètre { $name }
+referrer-source = source d’identités { $name }
+referrer-scope-policy = règle d’accès { $name }
+referrer-exchange-policy = règle d’échange { $name }
+referrer-cedar = politiques de { $name }
+referrer-subscription = abonnement aux événements { $name }
+referrer-organisation = l’organisation { $name }
+referrer-vo = organisation virtuelle { $name }
+referrer-client = entrée dans l’application { $name }
+referrer-role = rôle { $name }
+referrer-assignment = attribution du rôle { $name }
+group-name-locked = Une organisation virtuelle ou une source d’identités trouve ce groupe par son nom. Il ne peut être ni renommé ni déplacé.
+group-name-not-migrated = Ce groupe pourra être renommé ou déplacé une fois la mise à niveau terminée.
+group-name-reserved = Un paramètre ou une politique fait référence à un groupe manquant de ce nom. Choisissez un autre nom ou contactez un administrateur.

@@ -19,3 +19,4 @@ consent-allow = Consenti
 consent-deny = Rifiuta
 consent-signed-in = Sta usando l’account { $user }.
 consent-not-you = Non è Lei?
+consent-any-application = qualsiasi applicazione

@@ -231,3 +231,5 @@ history-review-approve = Le revoche della revisione { $text } sono state approva
 history-review-close = La revisione { $text } è terminata
 history-organisation-set = L’organizzazione di { $group } è stata creata o modificata
 history-organisation-delete = { $group } non è più un’organizzazione
+history-user-expire = L’account di { $person } è scaduto
+history-group-expire-member = L’appartenenza di { $person } a { $group } è scaduta

@@ -4,7 +4,9 @@ use raft_store_core::{Abort, Read, Stored};
 
 use crate::audience::Audience;
 use crate::client::Clients;
-use crate::ids::ClientId;
+use crate::ids::{ClientId, UserId};
+use crate::realm::Realms;
+use crate::{app_role, factor, user};
 
 /// Whether the tokens of `client` may carry a user's roles in `application`.
 pub(crate) fn may_carry_roles(client: &Stored<Clients>, application: &str) -> bool {
@@ -26,4 +28,13 @@ pub(crate) fn requires_second_factor(
         }
     }
     Ok(false)
+}
+
+/// Whether a user's application roles need a second factor: one of them needs approval, and an MFA rule covers the user.
+pub(crate) fn roles_require_second_factor(read: &impl Read, realm: &Stored<Realms>, id: UserId) -> Result<bool, Abort> {
+    if realm.row.second_factor_for == 0 && realm.row.second_factor_groups.is_empty() {
+        return Ok(false);
+    }
+    let Some(user) = user::get(read, &realm.key, id)? else { return Ok(false) };
+    Ok(app_role::held::has_approved(read, &realm.key, id)? && factor::is_required(read, &realm.row, &user)?)
 }

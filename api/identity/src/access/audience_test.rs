@@ -111,3 +111,42 @@ fn consent_is_remembered_for_the_audiences_that_it_showed() {
         assert!(matches!(flow.follow(&format!("{WEB}{audiences}")), Evaluation::Grant(_)));
     }
 }
+
+#[test]
+fn under_an_mfa_rule_an_earlier_grant_gets_no_role_that_needs_approval() {
+    for needs_approval in [false, true] {
+        let flow = flow();
+        allow(&flow, &["wiki"], &root()).unwrap();
+        crate::factor::testing::require(&flow.world, "administrators", "").unwrap();
+        let code = flow.code(&format!("{WEB}&audience=wiki"));
+        let roles =
+            Catalogue { roles: [("admin".to_owned(), Definition { needs_approval, ..Definition::default() })].into() };
+        flow.world.commit(|tx| tx.put::<RoleCatalogues>((vo(), "wiki".to_owned()), roles.clone()).unwrap().unwrap());
+        assert_eq!(flow.redeem(&code).is_err(), needs_approval);
+    }
+}
+
+#[test]
+fn a_client_administrator_cannot_remove_an_exchange_denial_by_deleting_its_client() {
+    use crate::exchange::policy::{self, ExchangePolicyFields, Which};
+    use crate::policy::Rule;
+    for rule in [Rule::Permit, Rule::Deny] {
+        let flow = flow();
+        let fields = ExchangePolicyFields {
+            description: String::new(),
+            rule,
+            origin: Which::Any,
+            destination: Which::ById(id("wiki")),
+            scopes: Vec::new(),
+        };
+        flow.world.decided(|tx| policy::create(tx, &vo(), &fields, &root())).unwrap();
+        flow.world
+            .decided(|tx| role::grant(tx, &vo(), Role::ClientAdministrator, Holder::Person(ANNA), None, &root()))
+            .unwrap();
+        let anna = Caller::session(&flow.world.store.look(|view| Ok(flow.live(view))).unwrap().unwrap(), None, "r");
+        assert_eq!(
+            flow.world.store.run(|tx| client::delete(tx, &vo(), &id("wiki"), &anna)).is_ok(),
+            rule == Rule::Permit
+        );
+    }
+}

@@ -1,8 +1,11 @@
 //! The changes to a client that its owners, or the holder of its registration access token, may not make (ADR 0060).
 
+use raft_store_core::{Abort, Read};
 use url::Url;
 
-use crate::client::{Client, GrantType, InvalidClient, locks};
+use super::{Caller, Right, is_privileged_client, may, require_strength};
+use crate::client::{AuthMethod, Client, GrantType, InvalidClient, locks};
+use crate::ids::RealmId;
 
 /// Checks an owner's update. `has_only_open_scopes` is whether anybody could register all scopes of `new`.
 pub(crate) fn check_owner_update(old: &Client, new: &Client, has_only_open_scopes: bool) -> Result<(), InvalidClient> {
@@ -48,4 +51,37 @@ pub(crate) fn check_sector(old: Option<&Client>, new: &Client) -> Result<(), Inv
         return Err(InvalidClient { field: "grant_types", why });
     }
     Ok(())
+}
+
+/// Whether both authenticate in the same way, by the same secrets and keys. A public client is known by its redirect URIs.
+fn has_same_credentials(one: &Client, other: &Client) -> Result<bool, Abort> {
+    let is_public = other.auth_method()? == AuthMethod::None;
+    Ok(one.token_endpoint_auth_method == other.token_endpoint_auth_method
+        && one.secrets == other.secrets
+        && (&one.jwk, &one.jwks_uri) == (&other.jwk, &other.jwks_uri)
+        && (!is_public || one.redirect_uris == other.redirect_uris))
+}
+
+/// Checks an update of a privileged client. `caller` is `None` for a registration access token, which neither an MFA rule nor
+/// its holder's suspension affects.
+pub(crate) fn check_privileged_update(
+    read: &impl Read,
+    realm: &RealmId,
+    caller: Option<&Caller>,
+    old: &Client,
+    new: &Client,
+) -> Result<Result<(), InvalidClient>, Abort> {
+    if !is_privileged_client(old)? {
+        return Ok(Ok(()));
+    }
+    let why = "a registration access token cannot change this for a client with an administrative scope: sign in as its owner";
+    match (caller, has_same_credentials(old, new)?) {
+        (None, false) => Ok(Err(InvalidClient { field: "token_endpoint_auth_method", why })),
+        (None, true) if old.redirect_uris != new.redirect_uris => {
+            Ok(Err(InvalidClient { field: "redirect_uris", why }))
+        }
+        (None, true) => Ok(Ok(())),
+        (Some(caller), false) => may(read, realm, caller, Right::ProveForClients).map(|_| Ok(())),
+        (Some(caller), true) => require_strength(read, realm, caller).map(Ok),
+    }
 }

@@ -7,7 +7,10 @@ use super::may;
 use super::right::Right;
 use crate::app_role::Catalogues;
 use crate::client::{Client, GrantType};
+use crate::exchange;
+use crate::exchange::policy::Which;
 use crate::ids::{ClientId, RealmId};
+use crate::policy::Rule;
 use crate::token::VerifiedToken;
 
 /// Checks the abilities that a client gains. Only an administrator adds the password grant, whose clients see passwords, or
@@ -27,9 +30,9 @@ pub(crate) fn may_extend_client(
     Ok(())
 }
 
-/// Checks that the caller may delete the roles that are deleted with a client. Only an operator deletes a role that needs
-/// approval, because it could be created again without that need.
-pub(crate) fn may_delete_roles_of(
+/// Checks that the caller may delete what is deleted with a client, since they could create the client again without it: a role
+/// that needs approval takes an operator, and an exchange policy that denies takes an administrator.
+pub(crate) fn may_delete_dependants_of(
     read: &impl Read,
     realm: &RealmId,
     caller: &Caller,
@@ -37,6 +40,12 @@ pub(crate) fn may_delete_roles_of(
 ) -> Result<(), Abort> {
     if Catalogues::new(read, realm).of(id.as_str())?.roles.values().any(|role| role.needs_approval) {
         may(read, realm, caller, Right::Operate)?;
+    }
+    for policy in exchange::policy::list(read, realm)? {
+        let fields = policy.row.fields()?;
+        if fields.rule == Rule::Deny && [fields.origin, fields.destination].contains(&Which::ById(id.clone())) {
+            may(read, realm, caller, Right::Administer)?;
+        }
     }
     Ok(())
 }

@@ -58,11 +58,11 @@ mod tests;
 use raft_store_core::{Abort, Chain, Denied, Read, Tx};
 use serde_json::Value;
 
-pub(crate) use audience::{may_carry_roles, requires_second_factor};
+pub(crate) use audience::{may_carry_roles, requires_second_factor, roles_require_second_factor};
 pub use caller::{Caller, Who};
-pub(crate) use client_owners::{check_owner_update, check_sector, sector_host};
+pub(crate) use client_owners::{check_owner_update, check_privileged_update, check_sector, sector_host};
 pub use clients::can_request_decisions;
-pub(crate) use clients::{may_delete_roles_of, may_extend_client};
+pub(crate) use clients::{may_delete_dependants_of, may_extend_client};
 pub use enrolment::{can_admit, can_label_new_user, is_invitation_authorized, joining_grants_roles, may_admit};
 pub use governance::{can_approve, can_confirm_access, can_skip_approval};
 pub use leaving::first_mandatory_group;
@@ -77,7 +77,8 @@ pub(crate) use references::{can_delete_referenced_group, can_resolve_references}
 pub use right::Right;
 pub use seen::Seen;
 pub use several::which;
-pub use step_up::{has_recent_login, needs_step_up};
+pub use step_up::{can_add_credential, has_recent_login, needs_step_up};
+pub(crate) use step_up::{may_add_credential, require_strength};
 
 use crate::event;
 use crate::ids::RealmId;

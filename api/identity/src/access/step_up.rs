@@ -1,11 +1,11 @@
 //! Permissions that depend on how, and how recently, the caller authenticated.
 
-use raft_store_core::{Abort, Read, Stored};
+use raft_store_core::{Abort, Denied, Read, Stored, Timestamp};
 
 use super::caller::{Caller, Shown};
 use super::privileges::is_privileged_user;
 use super::standing::{Standing, Strength};
-use crate::ids::RealmId;
+use crate::ids::{RealmId, UserId};
 use crate::session::{self, LiveSession, RECENT_MS};
 use crate::user::Users;
 use crate::{factor, realm};
@@ -45,4 +45,34 @@ pub fn has_recent_login(read: &impl Read, realm: &RealmId, caller: &Caller) -> R
         Shown::Token(_, token) => token.sign_in().0.is_some_and(|at| now.0.saturating_sub(at) <= RECENT_MS),
         Shown::Operator | Shown::ScimKey(..) | Shown::Inviter(_) | Shown::Nothing => false,
     })
+}
+
+/// Checks that the caller has used a second factor if an MFA rule covers them.
+pub(crate) fn require_strength(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<(), Abort> {
+    if Standing::of(read, realm, caller)?.lacks_required_factor(read)? {
+        Err(Abort::denied(Denied::StepUpRequired))
+    } else {
+        Ok(())
+    }
+}
+
+/// Whether a session is recent enough to add a credential to its account. A form that is being submitted gets twice the time.
+#[must_use]
+pub fn can_add_credential(session: &LiveSession, now: Timestamp, is_submitting: bool) -> bool {
+    now.0.saturating_sub(session.auth_time_ms()) <= if is_submitting { 2 * RECENT_MS } else { RECENT_MS }
+}
+
+/// Enforces [`can_add_credential`] for a user's own session. Tokens with `iam:self.write` are meant for scripts.
+pub(crate) fn may_add_credential(
+    read: &impl Read,
+    realm: &RealmId,
+    caller: &Caller,
+    user: UserId,
+) -> Result<(), Abort> {
+    if let Some(hash) = caller.browser().filter(|_| caller.person() == Some(user))
+        && !session::live(read, realm, hash)?.is_ok_and(|session| can_add_credential(&session, read.now(), true))
+    {
+        return Err(Abort::denied(Denied::Needs("a recent sign-in")));
+    }
+    Ok(())
 }

@@ -86,3 +86,20 @@ fn a_token_adds_a_first_factor_only_soon_after_the_sign_in() {
         Err(NotChanged::SignInAgain)
     );
 }
+
+#[test]
+fn an_old_session_adds_no_ssh_key() {
+    use crate::user::{NewSshKey, Provenance, PublicKey, add_ssh_key};
+    let key =
+        PublicKey::parse("ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f").unwrap();
+    let new = NewSshKey { key, label: "laptop".into(), primary: false };
+    for (minutes, expected) in [(29, Ok(true)), (31, Err(StoreError::Denied(Denied::Needs("a recent sign-in"))))] {
+        let flow = Flow::new();
+        let (anna, realm) = (session(&flow), flow.world.realm());
+        flow.world.store.set_now(START.plus_ms(20 * 60_000));
+        flow.world.decided(|tx| crate::session::touch(tx, &realm, anna.browser().unwrap())).unwrap();
+        flow.world.store.set_now(START.plus_ms(minutes * 60_000));
+        let added = flow.world.store.run(|tx| add_ssh_key(tx, &vo(), ANNA, &new, Provenance::Themselves, &anna));
+        assert_eq!(added.map(|result| result.is_ok()), expected);
+    }
+}

@@ -35,11 +35,8 @@ use TargetKind::{Client, Group, IdentitySource, Role, Scope, User};
 
 /// References to users are declared with each table, in `tables.rs`.
 const DECLARATIONS: &[(TargetKind, OnDelete, &[TableId])] = &[
-    (
-        Group,
-        Refuse,
-        &[t::GROUPS, t::REALMS, t::IDENTITY_MANAGERS, t::POLICY_VERSIONS, t::POLICY_FILES, t::RECEIVERS, t::VOS],
-    ),
+    (Group, Refuse, &[t::GROUPS, t::REALMS, t::IDENTITY_MANAGERS, t::POLICY_VERSIONS, t::POLICY_FILES, t::RECEIVERS]),
+    (Group, Refuse, &[t::VOS, t::VO_SIGNERS]),
     // A scope policy that denies refuses instead: see `Reference::on_delete`.
     (Group, Cascade, &[t::SCOPE_POLICIES, t::GROUP_MANAGERS, t::GIVEN_ROLES, t::ROLE_ASSIGNMENTS, t::ORGANISATIONS]),
     (Group, Invalidate, &[t::MEMBERSHIPS, t::GROUP_REMAINS, t::USERS, t::HELD_END_DATES, t::HELD_ROLE_ENDS]),
@@ -91,7 +88,7 @@ mod tests {
         t::REALM_SECRETS, t::SIGNING_KEYS, t::REVOKED_TOKENS, t::PASSWORDS, t::SESSIONS, t::LOGIN_FAILURES,
         t::ONE_TIME_LINKS, t::LAST_LOGINS, t::REALM_LOGOS, t::ENDED_GRANTS, t::REFUSAL_BATCHES, t::AUDIT_KEYS,
         t::AUDIT_CHECKPOINTS, t::AUDIT_RETENTIONS, t::CLUSTER_SETTINGS, t::PAST_LIVES, t::FORMER_CLUSTER_SETTINGS,
-        t::VO_SIGNERS, t::USED_ASSERTIONS, t::REGISTRATION_RATES, t::REALM_SCOPES, t::OUTBOX, t::OUTBOX_CONTENTS,
+        t::USED_ASSERTIONS, t::REGISTRATION_RATES, t::REALM_SCOPES, t::OUTBOX, t::OUTBOX_CONTENTS,
         t::USAGE_RULES, t::RULE_REMINDERS, t::PENDING_SIGN_INS, t::LETTER_TEXTS, t::MAIL_COUNTS, t::ERASED_PEOPLE,
         t::EVENT_REMAINS, t::DAILY_FIGURES, t::SECOND_FACTORS, t::NEW_APPS, t::USED_CHALLENGES, t::IMPORTS,
         t::POSTED_ANSWERS, t::INSTITUTE_NAMES, t::SAML_KEYS, t::FEDERATION_KEYS, t::RECEIVER_BOOKMARKS, t::SENT_PEOPLE,

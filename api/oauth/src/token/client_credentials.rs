@@ -1,6 +1,7 @@
 //! The client credentials grant (RFC 6749 §4.4).
 
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use axum::response::Response;
@@ -10,9 +11,11 @@ use woad_identity::ClientId;
 use woad_identity::client::GrantType;
 use woad_identity::client::registration::{self, use_is_due};
 use woad_identity::keys::Signer;
+use woad_identity::presented::{Presented, external_owners};
 use woad_identity::realm;
 use woad_identity::scope::ScopeList;
 use woad_identity::token::{Ask, PreparedToken, Subject, decide, issue};
+use woad_sources::freshen;
 
 use super::TokenRequest;
 use super::error::TokenError;
@@ -64,16 +67,32 @@ pub(super) async fn grant(
     let random = services.random()?;
     let decided = if call.works_once() {
         let evaluate = |tx: &Tx<'_>, proved: &Proved| evaluate(services, tx, proved, scopes.as_ref(), asked, random);
+        Box::pin(confirm_owners(services, call)).await?;
         Box::pin(look_once(services, call, evaluate)).await?
     } else {
-        let fresh = Freshness::Issuing { grace: call.realm.row.grace() };
-        let evaluate =
-            |view: &View<'_>, proved: &Proved| evaluate(services, view, proved, scopes.as_ref(), asked, random);
-        look(services, call, fresh, evaluate).await?
+        let (fresh, has_owner_scopes) = (Freshness::Issuing { grace: call.realm.row.grace() }, AtomicBool::new(false));
+        let evaluate = |view: &View<'_>, proved: &Proved| {
+            has_owner_scopes.store(!proved.1.record().owner_scope.is_empty(), Ordering::Relaxed);
+            evaluate(services, view, proved, scopes.as_ref(), asked, random)
+        };
+        let decided = look(services, call, fresh, evaluate).await?;
+        if has_owner_scopes.load(Ordering::Relaxed) && decided.age.is_zero() {
+            // On the heap, so that other clients' requests need no room for it.
+            Box::pin(async move {
+                Ok::<_, TokenError>(if confirm_owners(services, call).await? {
+                    look(services, call, fresh, evaluate).await?
+                } else {
+                    decided
+                })
+            })
+            .await?
+        } else {
+            decided
+        }
     };
     let (prepared, signer, due) = decided.answer?;
     if due && decided.age.is_zero() {
-        note_use(services, call).await;
+        Box::pin(note_use(services, call)).await;
     }
     let token = prepared.sign(&signer)?;
     let issued = Issued {
@@ -87,6 +106,18 @@ pub(super) async fn grant(
         token_type: None,
     };
     Ok(issued.respond(call))
+}
+
+/// Queries the identity sources of an authenticated client's owners. Returns whether any owner has one.
+async fn confirm_owners(services: &Services, call: &ClientCall) -> Result<bool, TokenError> {
+    let Ok(id) = ClientId::parse(&call.credentials.client_id) else { return Ok(false) };
+    let is_due =
+        |view: &View<'_>| Ok(!external_owners(view, &call.realm.key, &id)?.is_empty() && prove(view, call)?.is_ok());
+    let is_due = services.store.view(&call.context.request(), Freshness::Local, is_due).await?.answer;
+    if is_due {
+        freshen(services, (&call.context, &call.realm), Presented::Client(&id)).await?;
+    }
+    Ok(is_due)
 }
 
 /// Looks at the state from which tokens are issued.

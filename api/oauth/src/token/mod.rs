@@ -45,11 +45,11 @@ async fn grant(services: &Services, call: &ClientCall) -> Result<Response, Token
     let request = TokenRequest::of(call)?;
     woad_sources::federation::meet(services, (&call.context, &call.realm), &call.credentials.client_id).await;
     match grant {
-        ServedGrant::AuthorizationCode => code::grant(services, call, &request).await,
-        ServedGrant::RefreshToken => refresh::grant(services, call, &request).await,
         ServedGrant::ClientCredentials => client_credentials::grant(services, call, &request).await,
-        ServedGrant::TokenExchange => exchange::grant(services, call, &request).await,
         // Boxed, so that no other grant's request allocates room for them.
+        ServedGrant::AuthorizationCode => Box::pin(code::grant(services, call, &request)).await,
+        ServedGrant::RefreshToken => Box::pin(refresh::grant(services, call, &request)).await,
+        ServedGrant::TokenExchange => Box::pin(exchange::grant(services, call, &request)).await,
         ServedGrant::DeviceCode => Box::pin(device::grant(services, call, &request)).await,
         ServedGrant::Password => Box::pin(password::grant(services, call, &request)).await,
     }

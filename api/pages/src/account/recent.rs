@@ -2,7 +2,7 @@
 
 use raft_store_core::Read as _;
 use woad_frame::visitor::Visitor;
-use woad_identity::session::RECENT_MS;
+use woad_identity::access;
 
 use crate::come_back;
 use crate::error::PageError;
@@ -10,8 +10,7 @@ use crate::error::PageError;
 /// Whoever signed in longer ago does so again, and comes back. While they fill in the page they get as much time again.
 pub(super) async fn or_again(visitor: &Visitor) -> Result<(), PageError> {
     let now = visitor.read(|view| Ok(view.now())).await?;
-    let times = if visitor.form().parameters().is_empty() { 1 } else { 2 };
-    if now.0.saturating_sub(visitor.session.auth_time_ms()) <= times * RECENT_MS {
+    if access::can_add_credential(&visitor.session, now, !visitor.form().parameters().is_empty()) {
         return Ok(());
     }
     Err(PageError::instead(come_back::reauthenticate(&visitor.visit).await?))

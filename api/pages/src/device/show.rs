@@ -87,7 +87,8 @@ async fn ask(
     let realm = &visit.call.realm;
     let read = visit.view(Freshness::Local, |view| {
         let own = OwnWords::of(view, &realm.key)?;
-        let audiences = client_words::audiences(view, &realm.key, lang, &ask.audiences)?;
+        let audiences =
+            client_words::audiences(view, &realm.key, lang, (&ask.audiences, &ask.client.row.role_audiences))?;
         Ok((visit.shell(view)?, audiences, ClientWords::new(lang, &own, &realm.row, &ask.client, &ask.scopes)?))
     });
     let (shell, audiences, client) = read.await?;

@@ -120,6 +120,20 @@ pub(super) async fn change(asking: &Asking, wanted: &Wanted) -> Result<Change, P
         .await?)
 }
 
+/// Refuses to reset `group_parent` by omission while that group exists, as after its rename. The source would create a second
+/// tree, and its users would leave the roles and denials of the first.
+pub(super) fn check_parent(tx: &Tx<'_>, asking: &Asking, wanted: &Fields, old: Option<&Item>) -> Outcome<()> {
+    let field = setting::GROUP_PARENT.name;
+    if let Some(parent) = old.filter(|_| !wanted.contains_key(field)).and_then(|old| old.fields.get(field)?.as_str())
+        && asking.see(tx)?.group_by_full_name(parent)?.is_some()
+    {
+        return Err(
+            bad(format!("Its groups are below {parent}: add `{field}: {parent}`, or specify another parent")).into()
+        );
+    }
+    Ok(())
+}
+
 pub(super) fn write(tx: &mut Tx<'_>, asking: &Asking, name: &str, change: &Change) -> Outcome<Written> {
     let id = id(name)?;
     let before = Source::get(tx, &asking.realm, &id)?;

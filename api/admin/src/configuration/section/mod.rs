@@ -121,7 +121,10 @@ pub(super) fn write(
     match section {
         Section::Realm => return realm::write(tx, asking, fields),
         Section::Settings => return realm::write_settings(tx, asking, fields),
-        Section::IdentityManagers => return managers::write(tx, asking, name, &made.manager),
+        Section::IdentityManagers => {
+            managers::check_parent(tx, asking, fields, old)?;
+            return managers::write(tx, asking, name, &made.manager);
+        }
         Section::Clients => return clients::write(tx, asking, (name, fields, secrets), old, &made.random),
         Section::RulesOfUse => realm::write_rules(tx, asking, fields)?,
         Section::Groups => groups::write(tx, asking, (name, fields), old, &made.random)?,
@@ -140,6 +143,9 @@ fn delete(tx: &mut Tx<'_>, asking: &Asking, Wanted { section, name, .. }: &Wante
         Section::Groups => groups::delete(tx, asking, old),
         Section::Scopes => scopes::delete(tx, asking, name),
         Section::IdentityManagers => managers::delete(tx, asking, name),
+        Section::Clients if asking.caller.name() == name => {
+            Err(bad("This client is applying the files: keep it in them").into())
+        }
         Section::Clients => clients::delete(tx, asking, name),
         Section::Roles => roles::delete(tx, asking, name),
         Section::ApplicationPolicies => policies::write_of_application(tx, asking, name, &serde_json::Map::new()),

@@ -146,7 +146,7 @@ pub fn set_active(
 /// Inner: no such client.
 pub fn delete(tx: &mut Tx<'_>, realm: &RealmId, id: &ClientId, caller: &Caller) -> Decided<(), NoSuchClient> {
     let allowed = access::may_manage(tx, realm, caller, id)?;
-    access::may_delete_roles_of(tx, realm, caller, id)?;
+    access::may_delete_dependants_of(tx, realm, caller, id)?;
     if !drop_client(tx, realm, id, caller)? {
         return refuse(NoSuchClient);
     }

@@ -18,6 +18,7 @@ fn declared_fields_are_kept_and_shown() {
             Value::Text("HOST") => json!("a.example"),
             Value::Text("SCOPES") => json!("openid"),
             Value::Texts("FIELD") => json!(["scope"]),
+            Value::Texts("CLIENT") => json!(["*"]),
             Value::Text(_) => json!("https://a.example/"),
             Value::Texts(_) => json!(["https://a.example/cb"]),
         };

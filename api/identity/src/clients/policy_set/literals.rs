@@ -66,12 +66,22 @@ fn unescape(token: &str) -> Option<String> {
     Some(value)
 }
 
-/// The entity literals of a policy file, the `groups` of test cases, or the groups that a schema enumerates.
+/// The entity literals of a policy file, the `groups` of the users in test cases, or the groups that a schema enumerates.
 #[must_use]
 pub fn entity_literals<'a>(file: &str, text: &'a str) -> Vec<EntityLiteral<'a>> {
     let (mut previous, mut is_in_list, mut literals) = ([""; 3], false, Vec::new());
+    let (mut depth, mut case_field) = (0_usize, "");
     for (start, token) in tokens(text) {
-        let starts_list = matches!(previous, ["\"groups\"", ":", "["] | ["Group", "enum", "["]);
+        match token {
+            "{" => depth += 1,
+            "}" => depth = depth.saturating_sub(1),
+            ":" if depth == 1 => case_field = previous[2],
+            _ => {}
+        }
+        let starts_list = matches!(
+            (case_field, previous),
+            ("\"subject\"" | "\"users\"", ["\"groups\"", ":", "["]) | (_, ["Group", "enum", "["])
+        );
         is_in_list = (is_in_list || starts_list) && token != "]" && !file.ends_with(POLICIES);
         let kind = match previous {
             [kind, ":", ":"] => Some(kind),
@@ -99,7 +109,12 @@ mod tests {
             ("a.cedar", r#""Group::\"a\"" "//\\" MyGroup::"b""#, "MyGroup:b"),
             ("a.cedar", r#"Group::"\u{6_1}\x62\"\\" Group::"open"#, r#"Group:ab"\"#),
             ("a.cedar", r#"{"groups": ["a"]}"#, ""),
-            ("a.json", r#"{"groups": ["a", "\u0062"], "roles": ["c"], "groups": [], "d"}"#, "Group:a Group:b"),
+            (
+                "a.json",
+                r#"[{"subject": {"groups": ["\u0061"], "roles": ["c"]}, "users": [{"groups": ["b"]}]}]"#,
+                "Group:a Group:b",
+            ),
+            ("a.json", r#"[{"context": {"groups": ["a"], "subject": {"groups": ["b"]}}}]"#, ""),
             ("a.cedarschema", r#"entity Group enum ["a"]; entity Size enum ["b"];"#, "Group:a"),
         ] {
             let found: Vec<_> =

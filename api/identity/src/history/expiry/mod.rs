@@ -7,5 +7,5 @@ mod cursor;
 mod record;
 
 pub use cursor::ExpiryCursor;
-pub use record::ScheduledExpiries;
 pub(crate) use record::purge;
+pub use record::{ScheduledExpiries, ScheduledExpiry};

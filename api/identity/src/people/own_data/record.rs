@@ -8,6 +8,7 @@ use crate::app_role::AssignmentsOfHolder;
 use crate::client::registration::ClientsOfOwner;
 use crate::consent::ConsentsOfUser;
 use crate::ending::{Cause, Endings, Stage, Whose};
+use crate::expiry::ScheduledExpiries;
 use crate::group::{self, GroupsManagedBy, GroupsOfUser};
 use crate::group_request::{GroupRequestState, GroupRequestsOfPerson};
 use crate::ids::{GroupId, RealmId};
@@ -81,6 +82,10 @@ pub(super) const SHOWN: &[(TableId, &str, Look)] = &[
     }),
     (tables::HELD_END_DATES, "held_end_dates", |view, person| {
         all::<HeldDatesOfUser>(view, &person.key, |one| Ok(in_group(view, &one.key.0, one.key.2)?.chain(&one.row)))
+    }),
+    (tables::SCHEDULED_EXPIRIES, "scheduled_expiries", |view, person| {
+        let all = view.scan::<ScheduledExpiries>(&person.key, None, usize::MAX)?;
+        all.iter().map(|one| Ok(in_group(view, &one.key.0, one.key.2)?.chain(&one.row))).collect()
     }),
     (tables::ENDINGS, "end", |view, person| {
         let Some(ending) = view.get::<Endings>(&(person.key.0.clone(), Whose::Person(person.key.1)))? else {

@@ -8,6 +8,7 @@ use time::format_description::well_known::Rfc3339;
 use crate::app_role::Assignment;
 use crate::client::registration::ClientOwner;
 use crate::consent::{Approval, Consent, Exchange};
+use crate::expiry::ScheduledExpiry;
 use crate::factor::{App, Factors, Passkey};
 use crate::grant::Grant;
 use crate::group::{Management, Membership};
@@ -197,6 +198,7 @@ shown! {
     }
     HeldEndDate { end_ms, held_ms, - extended_ms inherited_ms }
     GivenRole { since_ms, ends_ms, }
+    ScheduledExpiry { ends_ms, }
     Assignment { since_ms, starts_ms, ends_ms, - born }
     ClientOwner { since_ms, - by_consent }
     GivenValue { field, value, }

@@ -214,6 +214,7 @@ pub fn add_ssh_key(
         known.label.clone_from(&new.label);
         known.primary = primary;
     } else {
+        access::may_add_credential(tx, realm, caller, id)?;
         row.ssh_keys.push(SshKey {
             value: new.key.as_str().to_owned(),
             fingerprint: fingerprint.to_owned(),

@@ -56,7 +56,7 @@ fn what_is_named_changes_and_the_rest_stays() {
 fn every_setting_goes_into_the_record_and_comes_out_again() {
     let world = World::new();
     assert_eq!(world.realm().row.settings().unwrap(), Settings::default());
-    let group = NewGroup { id: GroupId([1; 16]), name: "cms".into(), ..NewGroup::default() };
+    let group = NewGroup { id: GroupId([1; 16]), name: "shifters".into(), ..NewGroup::default() };
     world.decided(|tx| group::create(tx, &vo(), &group, &root())).unwrap();
     let all = SettingsPatch {
         access_token_alg: Some("RS256".into()),

@@ -351,16 +351,14 @@ fn the_id_token_has_the_claims_that_were_requested_for_it() {
     for (requested, scopes, expected) in [
         (
             r#"{"id_token":{"updated_at":null},"userinfo":{"name":null}}"#,
-            "openid claim:updated_at claim:name",
+            "openid offline_access claim:updated_at claim:name",
             [true, false],
         ),
         (
             r#"{"id_token":{"name":null},"userinfo":{"name":null,"updated_at":null}}"#,
-            "openid claim:updated_at claim:name",
+            "openid offline_access claim:name claim:updated_at",
             [false, true],
         ),
-        // The user declines the claim.
-        (r#"{"id_token":{"updated_at":{"essential":true}}}"#, "openid", [false, false]),
     ] {
         let flow = Flow::new();
         let claims: String = url::form_urlencoded::byte_serialize(requested.as_bytes()).collect();

@@ -29,7 +29,9 @@ impl ScopePath {
                 return Err(ScopeFault::Path);
             }
         }
-        Ok(Self(normalise_encodings(text.strip_suffix('/').unwrap_or(text), char::to_ascii_uppercase)))
+        let path = normalise_encodings(text.strip_suffix('/').unwrap_or(text), char::to_ascii_uppercase);
+        // dCache parses the path as a URI, and would read `/secret?x` as `/secret`.
+        Ok(Self(if path.contains(['?', '#']) { path.replace('?', "%3F").replace('#', "%23") } else { path }))
     }
 
     pub(crate) fn as_str(&self) -> &str {
@@ -120,6 +122,8 @@ mod tests {
             ("/a/b.c", "/a/b.c"),
             ("/a%20b", "/a%20b"),
             ("/a;v=1", "/a;v=1"),
+            ("/secret?x", "/secret%3Fx"),
+            ("/public/..#", "/public/..%23"),
             ("/%c3%a9", "/%C3%A9"),
             ("/s%65cret/%7e%2b+", "/secret/~%2B+"),
             ("/...", "/..."),

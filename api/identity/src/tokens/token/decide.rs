@@ -120,8 +120,8 @@ pub enum IssueRefused {
     /// Something stops the person.
     #[error(transparent)]
     Stopped(#[from] Stopped),
-    /// The client or an audience requires a second factor, and the user gave the grant without one.
-    #[error("this client or an audience requires a second factor: sign in again with a browser")]
+    /// The client, an audience or a role requires a second factor, and the user gave the grant without one.
+    #[error("this client, an audience or a role requires a second factor: sign in again with a browser")]
     SecondFactor,
     /// The client gets only bound tokens.
     #[error(transparent)]
@@ -363,6 +363,11 @@ pub(super) fn decide_on(
     let applications = ask.audience.values().iter().map(String::as_str).chain([ask.client.key.1.as_str()]);
     let roles = signed_in.as_ref().map(|by| Roles::of(read, ask.client, (&by.person, judged.profile), applications));
     let roles = roles.transpose()?.unwrap_or_default();
+    if let Some(by) = signed_in.as_ref().filter(|by| !roles.is_empty() && !Amr::are_two_factors(&by.amr))
+        && access::roles_require_second_factor(read, realm, by.person.id())?
+    {
+        return Ok(Err(IssueRefused::SecondFactor));
+    }
     // No token tells of a role beyond its end.
     let left = roles.seconds_left(read.now());
     let nbf = judged.profile.has_nbf(settings.include_nbf);

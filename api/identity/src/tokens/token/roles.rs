@@ -45,6 +45,10 @@ impl Roles {
         Ok(Self(catalogues.held_by(person.id(), &|application| wanted.contains(&application))?))
     }
 
+    pub(super) const fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
     /// Seconds until the first of them is gone, in whichever way the person has it; at least one.
     pub(super) fn seconds_left(&self, now: Timestamp) -> u32 {
         let end = |held: &HeldRole| if held.ends_ms == 0 { u64::MAX } else { held.ends_ms };

@@ -10,10 +10,12 @@ use super::live::{Inactive, live};
 use super::person::{Person, WLCG_GROUPS};
 use super::profile::Profile;
 use super::roles::Roles;
+use crate::access;
 use crate::grant::LiveGrant;
 use crate::keys::{IdTokenSigner, KeyCache, NoKey, SignError};
 use crate::realm::Realms;
 use crate::scope::ScopeList;
+use crate::session::Amr;
 
 /// Why nothing is told.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -86,7 +88,12 @@ pub fn userinfo(
     }
     out.extend(told(&person, &scopes, &token.claims));
     let (profile, own) = (Profile::of_token(&token.claims), [behind.client.key.1.as_str()]);
-    out.extend(Roles::of(read, &behind.client, (&person, profile), own)?.claims(profile, &own));
+    let roles = Roles::of(read, &behind.client, (&person, profile), own)?;
+    if !roles.is_empty()
+        && (Amr::are_two_factors(&token.sign_in().1) || !access::roles_require_second_factor(read, realm, person.id())?)
+    {
+        out.extend(roles.claims(profile, &own));
+    }
     Ok(Ok(Userinfo { claims: out, signer }))
 }
 

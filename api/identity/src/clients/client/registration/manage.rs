@@ -9,7 +9,7 @@ use super::register::{Fresh, Registered, RegistrationError};
 use super::{MAX_OWNERS, Metadata, locked_values, owner, provenance, rate, sector};
 use crate::access::{self, Allowed, Caller, Right};
 use crate::client::lifecycle::difference;
-use crate::client::{self, AuthMethod, Client, ClientObject, Clients, InvalidClient, secret};
+use crate::client::{self, Client, ClientObject, Clients, InvalidClient, secret};
 use crate::ids::{ClientId, RealmId};
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
@@ -80,15 +80,6 @@ pub fn look(
         }
     };
     Ok(stored.and_then(|stored| if stored.row.active { Ok(stored) } else { Err(RegistrationError::Suspended) }))
-}
-
-/// Whether both prove who they are in the same way, by the same secrets and keys. Who has none is known by where its codes go.
-fn proves_alike(one: &Client, other: &Client) -> Result<bool, Abort> {
-    let is_public = other.auth_method()? == AuthMethod::None;
-    Ok(one.token_endpoint_auth_method == other.token_endpoint_auth_method
-        && one.secrets == other.secrets
-        && (&one.jwk, &one.jwks_uri) == (&other.jwk, &other.jwks_uri)
-        && (!is_public || one.redirect_uris == other.redirect_uris))
 }
 
 /// Whether both learn the same, and send it to the same places.
@@ -165,8 +156,9 @@ pub fn replace(
         }
         client.registration_access_token_hash = fresh.token.hash().as_bytes().to_vec();
     }
-    if managed.token.is_none() && access::is_privileged_client(&stored.row)? && !proves_alike(&stored.row, &client)? {
-        access::may(tx, &realm.key, caller, Right::ProveForClients)?;
+    let by_user = managed.token.is_none().then_some(caller);
+    if let Err(invalid) = access::check_privileged_update(tx, &realm.key, by_user, &stored.row, &client)? {
+        return refuse(invalid.into());
     }
     // The organisation vouched for what it was.
     if client.approved_for_everybody
@@ -193,10 +185,14 @@ pub fn remove(
     managed: Managed<'_>,
     caller: &Caller,
 ) -> Decided<(), RegistrationError> {
-    if let Err(refused) = look(tx, realm, managed, caller)? {
-        return refuse(refused);
+    match look(tx, realm, managed, caller)? {
+        Ok(client) if managed.token.is_none() && access::is_privileged_client(&client.row)? => {
+            access::require_strength(tx, realm, caller)?;
+        }
+        Ok(_) => {}
+        Err(refused) => return refuse(refused),
     }
-    access::may_delete_roles_of(tx, realm, caller, managed.id)?;
+    access::may_delete_dependants_of(tx, realm, caller, managed.id)?;
     let by = actor(managed, caller);
     client::drop_client(tx, realm, managed.id, &by)?;
     Allowed::proven(realm, &by).record(tx, "client.delete", managed.id.as_str(), Value::Null)?;

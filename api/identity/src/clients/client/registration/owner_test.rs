@@ -246,3 +246,18 @@ fn resending_a_registration_keeps_a_scope_that_an_administrator_narrowed() {
     client.administer(json!({"scope": "openid storage.read:/data/public"}));
     assert_eq!(client.update(&registration).unwrap().scope, "openid storage.read:/data/public");
 }
+
+#[test]
+fn a_registration_access_token_cannot_take_over_a_privileged_client() {
+    let scene = Fixture::scene();
+    let registered = add(&scene, &web(), &signed_in(&scene, ANNA)).unwrap();
+    let client = Fixture::new(scene, registered.id);
+    client.administer(json!({"scope": "openid iam:admin.write"}));
+    for (field, value) in
+        [("token_endpoint_auth_method", json!("none")), ("redirect_uris", json!(["https://other.example/cb"]))]
+    {
+        let metadata = web_with(&json!({"scope": "openid iam:admin.write", field: value}));
+        let result = change(&client.scene, &client.id, Some(&registered.token), &metadata, &nobody());
+        assert!(matches!(result, Err(RegistrationError::Invalid(invalid)) if invalid.field == field), "{field}");
+    }
+}
