@@ -57,11 +57,13 @@ impl Remote {
         }
     }
 
-    /// Whether the endpoint has given the user's name to a user with another id.
+    /// Whether the endpoint has given the user's name to a user with another id. A user who was moved here by name has none yet.
     fn is_about_another_user(&self, answer: &Answer, person: &Person) -> Result<bool, Fault> {
         let (source, claims) = (self.source(), Claims::of_json(&read(answer)?));
         let id = source.words(setting::ID_FROM).find_map(|name| claims.first(name));
-        Ok(source.kind == Kind::Endpoint && id.is_some_and(|id| id != person.external_id))
+        Ok(source.kind == Kind::Endpoint
+            && !person.external_id.is_empty()
+            && id.is_some_and(|id| id != person.external_id))
     }
 
     /// Gives somebody the groups and attributes that the manager's endpoint tells, if it has one. Returns false if the endpoint

@@ -140,7 +140,7 @@ async fn a_user_who_left_loses_their_tokens_and_their_client_even_if_the_name_is
             secret: created["client_secret"].as_str().unwrap_or_default().to_owned(),
         })
     };
-    let (job, admin) = (create("job", "compute.read").await?, create("admin", "iam:admin.write").await?);
+    let (job, admin) = (create("job", "compute.read compute.create").await?, create("admin", "iam:admin.write").await?);
     let admin = world.at().ask_token(&admin, "iam:admin.write").await?.expect(200)?.json()?;
     let path = format!("/iam/api/clients/job/owners/{}", world.user("ben").await?["id"].as_str().unwrap_or_default());
     let request =
@@ -157,5 +157,25 @@ async fn a_user_who_left_loses_their_tokens_and_their_client_even_if_the_name_is
     respond(404, 17);
     ensure!(world.refusal("ben", PASSWORD).await? == 403);
     userinfo().await?.expect(401)?;
+
+    // A scope that an administrator granted does not depend on the owner's source.
+    world.change("old", &json!({ "keep_for": "0" })).await?;
+    respond(503, 17);
+    world.at().ask_token(&job, "compute.read").await?.expect(503)?;
+    world.at().ask_token(&job, "compute.create").await?.expect(200)?;
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_user_who_is_moved_to_an_endpoint_by_name_keeps_their_tokens() -> Result<()> {
+    let world = World::new(1).await?;
+    let service = MockProvider::start(&world).await?;
+    Person::create(world.admin(), &world.realm, "ben").await?;
+    let tokens = world.sign_in("ben").await?;
+    let settings = json!({ "endpoint": format!("{}/people", service.origin), "certificate": world.authority.pem() });
+    world.connect("old", "endpoint", &settings).await?;
+    world.woadctl("idm move --user ben --to old --yes")?;
+    service.answer("/people?ben", 200, with(&told("atlas"), &json!({ "id": 17 })));
+    ensure!(groups(&world.refresh(&tokens).await?)? == "/old /old/atlas");
     world.cluster.finish().await
 }

@@ -76,7 +76,7 @@ pub(super) fn unknown_entities(
         let remedy = match canonical_id(read, client, kind, &id)? {
             Some(canonical) if canonical == id => continue,
             Some(canonical) => format!("write {kind}::{canonical:?}"),
-            None if kind == "User" => "remove it from the policy".to_owned(),
+            None if kind == "User" || id.starts_with('/') => "replace it, or remove it from the policy".to_owned(),
             None => "create it first, or remove it from the policy".to_owned(),
         };
         let line = text.bytes().take(literal.span.start).filter(|byte| *byte == b'\n').count() + 1;

@@ -130,6 +130,12 @@ impl Caller {
         if let Who::Manager(id) = &self.who { Some(id) } else { None }
     }
 
+    /// Whether the client with this id acts for itself.
+    #[must_use]
+    pub fn is_client(&self, id: &str) -> bool {
+        matches!(&self.who, Who::Client(own) if own == id)
+    }
+
     /// An identity manager, with every right, in what this caller's request makes it do.
     pub(crate) fn as_manager(&self, id: &ManagerId) -> Self {
         Self { who: Who::Manager(id.clone()), ..self.entrusted() }

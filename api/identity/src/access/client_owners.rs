@@ -80,6 +80,9 @@ pub(crate) fn check_privileged_update(
         (None, true) if old.redirect_uris != new.redirect_uris => {
             Ok(Err(InvalidClient { field: "redirect_uris", why }))
         }
+        (None, true) if !new.grant_types.iter().all(|grant| old.grant_types.contains(grant)) => {
+            Ok(Err(InvalidClient { field: locks::GRANT_TYPES, why }))
+        }
         (None, true) => Ok(Ok(())),
         (Some(caller), false) => may(read, realm, caller, Right::ProveForClients).map(|_| Ok(())),
         (Some(caller), true) => require_strength(read, realm, caller).map(Ok),

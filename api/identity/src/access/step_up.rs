@@ -69,10 +69,10 @@ pub(crate) fn may_add_credential(
     caller: &Caller,
     user: UserId,
 ) -> Result<(), Abort> {
-    if let Some(hash) = caller.browser().filter(|_| caller.person() == Some(user))
-        && !session::live(read, realm, hash)?.is_ok_and(|session| can_add_credential(&session, read.now(), true))
-    {
-        return Err(Abort::denied(Denied::Needs("a recent sign-in")));
+    let Some(hash) = caller.browser().filter(|_| caller.person() == Some(user)) else { return Ok(()) };
+    match session::live(read, realm, hash)? {
+        Ok(session) if needs_step_up(read, &session)? => Err(Abort::denied(Denied::StepUpRequired)),
+        Ok(session) if can_add_credential(&session, read.now(), true) => Ok(()),
+        _ => Err(Abort::denied(Denied::Needs("a recent sign-in"))),
     }
-    Ok(())
 }

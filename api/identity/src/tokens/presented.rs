@@ -6,10 +6,11 @@ use crate::client::{self, registration};
 use crate::code::Codes;
 use crate::device::DeviceCodes;
 use crate::factor::{self, Assertion};
-use crate::ids::{ClientId, RealmId, UserId};
+use crate::ids::{ClientId, UserId};
 use crate::keys::KeyCache;
 use crate::opaque::TokenHash;
 use crate::realm::Realms;
+use crate::scope::{Held, ScopeList};
 use crate::token::{self, About};
 use crate::user::{self, CertificateIdentity, LinkedIdentity, Users};
 use crate::{refresh, session};
@@ -35,8 +36,8 @@ pub enum Presented<'a> {
     Session(&'a TokenHash),
     /// A password for this user.
     Password(UserId),
-    /// The verified credentials of this client.
-    Client(&'a ClientId),
+    /// The verified credentials of this client, with the scopes that it requests.
+    Client(&'a ClientId, &'a ScopeList),
 }
 
 /// The users whose status decides on a credential.
@@ -48,15 +49,25 @@ pub struct CredentialHolders {
     pub owners: Vec<Stored<Users>>,
 }
 
-/// The owners who limit a client's own tokens, and who come from an identity source.
+/// The owners who limit a client's own token with these scopes, and who come from an identity source. There are none if an
+/// administrator granted all of the scopes.
 ///
 /// # Errors
 /// When storage fails.
-pub fn external_owners(read: &impl Read, realm: &RealmId, id: &ClientId) -> Result<Vec<Stored<Users>>, Abort> {
-    let mut owners = Vec::new();
-    if client::get(read, realm, id)?.is_some_and(|client| !client.row.owner_scope.is_empty()) {
-        for owner in registration::accountable_owners(read, realm, id)? {
-            owners.extend(user::get(read, realm, owner)?.filter(|owner| owner.row.managed.is_some()));
+pub fn external_owners(
+    read: &impl Read,
+    realm: &Stored<Realms>,
+    id: &ClientId,
+    scopes: &ScopeList,
+) -> Result<Vec<Stored<Users>>, Abort> {
+    let Some(client) = client::get(read, &realm.key, id)?.filter(|client| !client.row.owner_scope.is_empty()) else {
+        return Ok(Vec::new());
+    };
+    let (exempt, mut owners) = (client.row.scopes_by_origin()?.1, Vec::new());
+    let exempt = Held::new(&exempt, &realm.row.path_scopes);
+    if scopes.is_empty() || !scopes.iter().all(|scope| exempt.allow(scope)) {
+        for owner in registration::accountable_owners(read, &realm.key, id)? {
+            owners.extend(user::get(read, &realm.key, owner)?.filter(|owner| owner.row.managed.is_some()));
         }
     }
     Ok(owners)
@@ -73,46 +84,44 @@ impl Presented<'_> {
         realm: &Stored<Realms>,
         keys: &KeyCache,
     ) -> Result<CredentialHolders, Abort> {
-        Ok(match self.subject(read, realm, keys)? {
-            Some(About::Person(id)) => CredentialHolders { user: user::get(read, &realm.key, id)?, owners: Vec::new() },
-            Some(About::Service(id)) => {
-                CredentialHolders { user: None, owners: external_owners(read, &realm.key, &id)? }
-            }
-            None => CredentialHolders::default(),
-        })
-    }
-
-    fn subject(self, read: &impl Read, realm: &Stored<Realms>, keys: &KeyCache) -> Result<Option<About>, Abort> {
-        let id_of = |user: Option<Stored<Users>>| user.map(|user| About::Person(user.key.1));
+        let of_user = |user| CredentialHolders { user, owners: Vec::new() };
+        let of_id = |id: Option<UserId>| id.map_or(Ok(None), |id| user::get(read, &realm.key, id)).map(of_user);
+        let of_client = |id: &ClientId, scopes: &ScopeList| {
+            external_owners(read, realm, id, scopes).map(|owners| CredentialHolders { user: None, owners })
+        };
         let grant = match self {
-            Self::Password(user) => return Ok(Some(About::Person(user))),
-            Self::Client(id) => return Ok(Some(About::Service(id.clone()))),
-            Self::Passkey(assertion) => return Ok(factor::signer_of(read, realm, assertion)?.map(About::Person)),
-            Self::Certificate(certificate) => return user::by_certificate(read, &realm.key, certificate).map(id_of),
+            Self::Password(user) => return of_id(Some(user)),
+            Self::Client(id, scopes) => return of_client(id, scopes),
+            Self::Passkey(assertion) => return of_id(factor::signer_of(read, realm, assertion)?),
+            Self::Certificate(certificate) => return user::by_certificate(read, &realm.key, certificate).map(of_user),
             Self::LinkedAccount(account) => {
-                return user::lookup::by_identity(read, &realm.key, account.identity()).map(id_of);
+                return user::lookup::by_identity(read, &realm.key, account.identity()).map(of_user);
             }
             Self::Session(hash) => {
-                return Ok(session::live(read, &realm.key, hash)?
-                    .ok()
-                    .map(|session| About::Person(session.user().key.1)));
+                return of_id(session::live(read, &realm.key, hash)?.ok().map(|session| session.user().key.1));
+            }
+            Self::AccessToken(text) => {
+                return match token::verify(read, realm, keys, text)? {
+                    Ok(token) if token.user.is_none() => {
+                        of_client(token.service.as_ref().unwrap_or(&token.client), &token.claims.scopes())
+                    }
+                    token => of_id(token.ok().and_then(|token| token.user)),
+                };
             }
             Self::DeviceCode(text) => match TokenHash::of_presented(text) {
                 Some(hash) => read.get::<DeviceCodes>(&(realm.key.clone(), hash))?.and_then(|code| code.row.grant),
                 None => None,
             },
-            Self::AccessToken(text) => {
-                let Ok(token) = token::verify(read, realm, keys, text)? else { return Ok(None) };
-                return Ok(Some(
-                    token.user.map_or(About::Service(token.service.unwrap_or(token.client)), About::Person),
-                ));
-            }
             Self::RefreshToken(text) => refresh::family_of(read, &realm.key, text)?.and_then(|family| family.grant),
             Self::Code(text) => match TokenHash::of_presented(text) {
                 Some(hash) => read.get::<Codes>(&(realm.key.clone(), hash))?.and_then(|code| code.row.grant),
                 None => None,
             },
         };
-        grant.map(|grant| grant.about()).transpose()
+        let Some(grant) = grant else { return Ok(CredentialHolders::default()) };
+        match grant.about()? {
+            About::Person(user) => of_id(Some(user)),
+            About::Service(id) => of_client(&id, &ScopeList::parse(&grant.scope).unwrap_or_default()),
+        }
     }
 }

@@ -64,22 +64,23 @@ pub(super) async fn grant(
     asked: &TokenRequest,
 ) -> Result<Response, TokenError> {
     let scopes = call.form.get("scope").map(ScopeList::parse).transpose()?;
+    let scopes = scopes.as_ref();
     let random = services.random()?;
     let decided = if call.works_once() {
-        let evaluate = |tx: &Tx<'_>, proved: &Proved| evaluate(services, tx, proved, scopes.as_ref(), asked, random);
-        Box::pin(confirm_owners(services, call)).await?;
+        let evaluate = |tx: &Tx<'_>, proved: &Proved| evaluate(services, tx, proved, scopes, asked, random);
+        Box::pin(confirm_owners(services, call, scopes)).await?;
         Box::pin(look_once(services, call, evaluate)).await?
     } else {
         let (fresh, has_owner_scopes) = (Freshness::Issuing { grace: call.realm.row.grace() }, AtomicBool::new(false));
         let evaluate = |view: &View<'_>, proved: &Proved| {
             has_owner_scopes.store(!proved.1.record().owner_scope.is_empty(), Ordering::Relaxed);
-            evaluate(services, view, proved, scopes.as_ref(), asked, random)
+            evaluate(services, view, proved, scopes, asked, random)
         };
         let decided = look(services, call, fresh, evaluate).await?;
         if has_owner_scopes.load(Ordering::Relaxed) && decided.age.is_zero() {
             // On the heap, so that other clients' requests need no room for it.
             Box::pin(async move {
-                Ok::<_, TokenError>(if confirm_owners(services, call).await? {
+                Ok::<_, TokenError>(if confirm_owners(services, call, scopes).await? {
                     look(services, call, fresh, evaluate).await?
                 } else {
                     decided
@@ -109,13 +110,19 @@ pub(super) async fn grant(
 }
 
 /// Queries the identity sources of an authenticated client's owners. Returns whether any owner has one.
-async fn confirm_owners(services: &Services, call: &ClientCall) -> Result<bool, TokenError> {
+async fn confirm_owners(
+    services: &Services,
+    call: &ClientCall,
+    scopes: Option<&ScopeList>,
+) -> Result<bool, TokenError> {
+    let scopes = scopes.cloned().unwrap_or_default();
     let Ok(id) = ClientId::parse(&call.credentials.client_id) else { return Ok(false) };
-    let is_due =
-        |view: &View<'_>| Ok(!external_owners(view, &call.realm.key, &id)?.is_empty() && prove(view, call)?.is_ok());
+    let is_due = |view: &View<'_>| {
+        Ok(!external_owners(view, &call.realm, &id, &scopes)?.is_empty() && prove(view, call)?.is_ok())
+    };
     let is_due = services.store.view(&call.context.request(), Freshness::Local, is_due).await?.answer;
     if is_due {
-        freshen(services, (&call.context, &call.realm), Presented::Client(&id)).await?;
+        freshen(services, (&call.context, &call.realm), Presented::Client(&id, &scopes)).await?;
     }
     Ok(is_due)
 }

@@ -143,7 +143,7 @@ fn delete(tx: &mut Tx<'_>, asking: &Asking, Wanted { section, name, .. }: &Wante
         Section::Groups => groups::delete(tx, asking, old),
         Section::Scopes => scopes::delete(tx, asking, name),
         Section::IdentityManagers => managers::delete(tx, asking, name),
-        Section::Clients if asking.caller.name() == name => {
+        Section::Clients if asking.caller.is_client(name) => {
             Err(bad("This client is applying the files: keep it in them").into())
         }
         Section::Clients => clients::delete(tx, asking, name),

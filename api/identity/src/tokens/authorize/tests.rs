@@ -350,13 +350,13 @@ fn a_claim_is_asked_for_like_a_scope() {
 fn the_id_token_has_the_claims_that_were_requested_for_it() {
     for (requested, scopes, expected) in [
         (
-            r#"{"id_token":{"updated_at":null},"userinfo":{"name":null}}"#,
-            "openid offline_access claim:updated_at claim:name",
+            r#"{"id_token":{"updated_at":null},"userinfo":{"preferred_username":null}}"#,
+            "openid offline_access claim:updated_at claim:preferred_username",
             [true, false],
         ),
         (
-            r#"{"id_token":{"name":null},"userinfo":{"name":null,"updated_at":null}}"#,
-            "openid offline_access claim:name claim:updated_at",
+            r#"{"id_token":{"preferred_username":null},"userinfo":{"preferred_username":null,"updated_at":null}}"#,
+            "openid offline_access claim:preferred_username claim:updated_at",
             [false, true],
         ),
     ] {
@@ -370,6 +370,10 @@ fn the_id_token_has_the_claims_that_were_requested_for_it() {
         let ask = IdTokenAsk { nonce: None, auth_time: false, access_token: "a" };
         let token =
             super::testing::claims(&token::id_token(&permit, &ask, &signer.unwrap().unwrap(), [0; 16]).unwrap());
-        assert_eq!(["updated_at", "name"].map(|claim| token.get(claim).is_some()), expected, "{requested}");
+        assert_eq!(
+            ["updated_at", "preferred_username"].map(|claim| token.get(claim).is_some()),
+            expected,
+            "{requested}"
+        );
     }
 }

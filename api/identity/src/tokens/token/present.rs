@@ -14,7 +14,7 @@ use crate::scope::ScopeList;
 
 impl AccessClaims {
     /// The scopes as they were issued. What is no list of scopes allows nothing.
-    pub(super) fn scopes(&self) -> ScopeList {
+    pub(crate) fn scopes(&self) -> ScopeList {
         self.scope.as_deref().map(ScopeList::parse).and_then(Result::ok).unwrap_or_default()
     }
 

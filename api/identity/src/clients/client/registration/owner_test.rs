@@ -253,9 +253,11 @@ fn a_registration_access_token_cannot_take_over_a_privileged_client() {
     let registered = add(&scene, &web(), &signed_in(&scene, ANNA)).unwrap();
     let client = Fixture::new(scene, registered.id);
     client.administer(json!({"scope": "openid iam:admin.write"}));
-    for (field, value) in
-        [("token_endpoint_auth_method", json!("none")), ("redirect_uris", json!(["https://other.example/cb"]))]
-    {
+    for (field, value) in [
+        ("token_endpoint_auth_method", json!("none")),
+        ("redirect_uris", json!(["https://other.example/cb"])),
+        ("grant_types", json!(["authorization_code", "urn:ietf:params:oauth:grant-type:device_code"])),
+    ] {
         let metadata = web_with(&json!({"scope": "openid iam:admin.write", field: value}));
         let result = change(&client.scene, &client.id, Some(&registered.token), &metadata, &nobody());
         assert!(matches!(result, Err(RegistrationError::Invalid(invalid)) if invalid.field == field), "{field}");
