@@ -113,7 +113,7 @@ impl From<SealError> for Abort {
     }
 }
 
-/// Read access for domain functions: [`Tx`](crate::Tx) guards what it reads, [`View`](crate::View) does not. Expired
+/// Read access for domain functions: [`Tx`](crate::Tx) guards what it reads, [`View`] does not. Expired
 /// records read as absent.
 pub trait Read {
     /// The record at `key`.
