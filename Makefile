@@ -11,7 +11,7 @@ SH   := scripts/run.sh bash -euc
 # and enable the features of dev-dependencies as tests do.
 BUILD := cargo build --locked --workspace --examples
 # What people install is built alone: with the whole workspace it would have what the simulation needs (docs/adr/0016).
-RELEASE := cargo build --locked --release -p woad -p woadctl
+BUILD_RELEASE := cargo build --locked --release -p woad -p woadctl
 
 .PHONY: help
 help: ## this list
@@ -27,7 +27,7 @@ demo: ## three nodes on this machine, one killed under load; ARGS=--check ends w
 .PHONY: package
 package: ## packages for Debian and EL, a container image, the Python wheel, the list of what is in them and checksums, in dist/; WOAD_SIGNING_KEY=FILE: signed
 	@$(STEP) 'set-up' scripts/setup.sh package
-	@$(STEP) 'build (release)' $(RELEASE)
+	@$(STEP) 'build (release)' $(BUILD_RELEASE)
 	@$(STEP) 'packages' scripts/package.sh dist
 	@$(STEP) 'container image' scripts/image.sh dist
 	@$(STEP) 'wheel' scripts/wheel.sh dist
