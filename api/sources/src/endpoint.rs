@@ -66,7 +66,7 @@ impl Remote {
             && id.is_some_and(|id| id != person.external_id))
     }
 
-    /// Gives somebody the groups and attributes that the manager's endpoint tells, if it has one. Returns false if the endpoint
+    /// Adds a user's groups and attributes from the source's endpoint, if it has one. Returns false if the endpoint
     /// does not know the user.
     pub(crate) async fn complete(&self, person: &mut Person) -> Result<bool, Fault> {
         if !self.source().has_endpoint() || !person.active {

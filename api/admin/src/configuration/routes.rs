@@ -1,4 +1,4 @@
-//! The same operations for operators, and at a realm's own address for whoever has a token of that realm.
+//! The configuration routes of the admin API, and the same at a realm's own URL for callers with an access token.
 
 use axum::Json;
 use bytes::Bytes;
