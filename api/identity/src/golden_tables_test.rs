@@ -9,6 +9,7 @@ use crate::golden::{compare, hex};
 use crate::ids::{GroupId, InvitationId, MessageId, UserId};
 use crate::opaque::TokenHash;
 use crate::role::{Holder, Role};
+use crate::schedule::{ScheduledEvents, Transition};
 use crate::testing::{id, vo};
 use crate::{
     applied, backchannel, client, factor, federation, figures, imported, invitation, organisation, outbox, policy_set,
@@ -145,6 +146,16 @@ fn bindings_and_pending_events() {
     let file = policy_set::FileBindings { groups: [(text("g"), vec![1])].into(), roles: vec![text("r")] };
     record!(lines, policy_set::PolicyVersions, (vo(), id("wiki"), 1), { bindings: [(text("f"), file)].into(), ..Default::default() });
     record!(lines, crate::erasure::ErasureNotices, (vo(), USER), { subject: vec![1], expires_ms: 2 });
-    record!(lines, crate::expiry::ScheduledExpiries, (vo(), USER, crate::group::ROOT), { ends_ms: 1 });
+    let (group, role) = (crate::GroupId([2; 16]), RoleName::stored("wiki", "editor"));
+    for transition in [
+        Transition::AccountEnd,
+        Transition::MembershipStart(group),
+        Transition::MembershipEnd(group),
+        Transition::RoleEnd(Role::Reader),
+        Transition::AppRoleStart(role.clone()),
+        Transition::AppRoleEnd(role),
+    ] {
+        record!(lines, ScheduledEvents, (vo(), Holder::Person(USER), transition), { due_ms: 1, born: 2 });
+    }
     compare("tables-bindings-and-events.txt", &lines);
 }

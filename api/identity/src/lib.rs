@@ -43,7 +43,7 @@ use raft_store_core::{Abort, TxDecision};
 pub use access::{Caller, Who};
 pub use clients::{client, policy_set};
 pub use domain_error::{Class, DomainError, Refusal};
-pub use history::{audit, expiry, figures, outbox, receiver, refusal};
+pub use history::{audit, figures, outbox, receiver, refusal, schedule};
 pub use ids::{ClientId, GroupId, InvalidId, InvitationId, Kid, ManagerId, RealmId, RequestId, UserId, VoName};
 pub use joining::{
     ending, erasure, group_request, import, imported, invitation, last_use, letter_text, mail_count, mail_mark,

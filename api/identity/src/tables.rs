@@ -9,10 +9,10 @@ use crate::restore::lifecycle::{Lifecycle, OnExtract, OnRestore, OnScrub, TableL
 use crate::restore::restriction::{clients, groups, policies, realms, users};
 use crate::restore::{hold, latest, rewrite};
 use crate::{
-    app_role, audit, authorize, backchannel, client, code, consent, device, ending, erasure, exchange, expiry, factor,
+    app_role, audit, authorize, backchannel, client, code, consent, device, ending, erasure, exchange, factor,
     federation, figures, group, group_request, idm, imported, invitation, keys, last_use, letter_text, link,
     mail_count, organisation, outbox, password, pending, policy, policy_set, realm, realm_scope, receiver, refresh,
-    refusal, registration, restore, review, role, rules, saml, session, settings, signin, token, user, voms,
+    refusal, registration, restore, review, role, rules, saml, schedule, session, settings, signin, token, user, voms,
 };
 
 /// What a table holds of people, and what becomes of it when one of them is deleted.
@@ -212,7 +212,7 @@ tables! {
     // An erased user's id, encrypted, for two weeks.
     197 ERASURE_NOTICES: erasure::ErasureNotices => Stays, [RollBack], Omit, Unrelated;
     // Derived from accounts and memberships by the leader.
-    198 SCHEDULED_EXPIRIES: expiry::ScheduledExpiries => Removed(1, expiry::purge), [RollBack], Omit, OmittedForUsers;
+    198 SCHEDULED_EVENTS: schedule::ScheduledEvents => Removed(1, schedule::purge), [RollBack], Omit, OmittedForUsers;
 }
 
 /// Indexes that came to tables with records.
@@ -255,7 +255,7 @@ pub(crate) const UNSETTLED_BY_STATE: IndexId = IndexId(136);
 pub(crate) const MESSAGE_BY_TOPIC: IndexId = IndexId(137);
 pub(crate) const MESSAGES_BY_QUEUE: IndexId = IndexId(180);
 pub(crate) const CLIENTS_BY_ROLE_AUDIENCE: IndexId = IndexId(181);
-pub(crate) const EXPIRIES_BY_TIME: IndexId = IndexId(182);
+pub(crate) const SCHEDULED_EVENTS_BY_TIME: IndexId = IndexId(182);
 pub(crate) const FACTORS_BY_CREDENTIAL: IndexId = IndexId(183);
 pub(crate) const REQUEST_BY_LINK: IndexId = IndexId(144);
 pub(crate) const REQUESTS_BY_STATUS: IndexId = IndexId(145);

@@ -9,7 +9,6 @@ mod directories;
 mod ending_certificates;
 mod ending_memberships;
 mod erasures;
-mod expiries;
 mod fence;
 mod figures;
 mod group_remains;
@@ -28,6 +27,7 @@ mod references;
 mod restore_drill;
 mod reviews;
 mod role_remains;
+mod scheduled_events;
 mod signing_keys;
 mod unused_clients;
 mod usage_rules;
@@ -74,7 +74,7 @@ const JOBS: &[Declared] = &[
     declare::<reviews::Reviews>(),
     declare::<role_remains::RoleRemains>(),
     declare::<references::ReferenceMigration>(),
-    declare::<expiries::Expiries>(),
+    declare::<scheduled_events::ScheduledEvents>(),
 ];
 
 /// A job of the node that leads. It is made anew each time that a node begins to lead, and knows nothing of earlier times

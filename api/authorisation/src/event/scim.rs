@@ -17,13 +17,15 @@ use super::told::{LOST, Told};
 /// People whom one step of a pass looks at.
 const STEP: usize = 50;
 /// Events after which anybody may have entered or left the selection.
-const WIDE: [&str; 10] = [
+const WIDE: [&str; 12] = [
     LOST,
     "app_role.define",
     "app_role.delete",
     "client.delete",
     "group.delete",
+    "group.expire_app_role",
     "group.grant_app_role",
+    "group.start_app_role",
     "group.withdraw_app_role",
     "receiver.set",
     "restore.repeat",
@@ -86,7 +88,9 @@ impl Told {
     #[must_use]
     pub fn person(&self) -> Option<UserId> {
         match self.what.as_str() {
-            "group.add_member" | "group.remove_member" => UserId::parse(self.detail("user")).ok(),
+            "group.add_member" | "group.remove_member" | "group.start_member" | "group.expire_member" => {
+                UserId::parse(self.detail("user")).ok()
+            }
             what if what.starts_with("user.") => UserId::parse(&self.object).ok(),
             _ => None,
         }

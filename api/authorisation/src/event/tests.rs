@@ -5,19 +5,28 @@ use std::time::Duration;
 use base64::Engine as _;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use serde_json::{Value, json};
-use woad_identity::expiry::ExpiryCursor;
 use woad_identity::keys::KeyCache;
-use woad_identity::role::Holder::Person;
+use woad_identity::role::Holder::{Group, Person};
+use woad_identity::role::Role;
+use woad_identity::schedule::ScheduleCursor;
 use woad_identity::{UserId, erasure, group, outbox, password, user};
 use woad_test_realm::cheap_password;
 
 use super::scim::{Outcome, Pass, Wanted};
 use super::*;
-use crate::testing::{BEN, DENIED, MIRA, World, refused, root, vo};
+use crate::role;
+use crate::testing::{BEN, DENIED, MIRA, World, hour, named, refused, root, vo};
 
 const URL: &str = "https://crm.example/hook";
 
 impl World {
+    fn run_schedule(&self, mut cursor: ScheduleCursor) -> ScheduleCursor {
+        while self.memory.look(|view| cursor.has_work(view, &vo())).unwrap() {
+            cursor = self.memory.run(|tx| cursor.step(tx, &vo(), &root())).unwrap();
+        }
+        cursor
+    }
+
     fn receiver(&self, fields: &Value) -> Result<bool, String> {
         let fields = serde_json::from_value(fields.clone()).unwrap();
         self.run(|tx| set(tx, &vo(), ("crm", &fields), &[5; 32], &root())).map(|key| key.is_some())
@@ -271,19 +280,13 @@ fn joining_lists_the_parent_groups_and_each_end_time_has_one_event() {
     let world = World::new();
     let (lab, sub, ends_ms) =
         (world.group(1, "lab", None), world.group(2, "sub", Some(1)), woad_test_realm::NOW_MS + 60_000);
-    let run_job = |mut cursor: ExpiryCursor| {
-        while world.memory.look(|view| cursor.has_work(view, &vo())).unwrap() {
-            cursor = world.memory.run(|tx| cursor.step(tx, &vo(), &root())).unwrap();
-        }
-        cursor
-    };
     let join = |user, group, ends_ms| {
         let (span, by) = (Some(group::Span { starts_ms: 0, ends_ms }), user::Provenance::Administrator);
         world.decided(|tx| group::add_member(tx, &vo(), user, group, span, by, &root()));
     };
     world.decided(|tx| user::set_end_time(tx, &vo(), BEN, Some(ends_ms), &root()));
     world.receiver(&json!({ "url": URL, "events": ["user.", "group."] })).unwrap();
-    let cursor = run_job(ExpiryCursor::default());
+    let cursor = world.run_schedule(ScheduleCursor::default());
     join(MIRA, sub, ends_ms);
     let joined: Value = serde_json::from_str(&world.deliver()[0]).unwrap();
     assert_eq!(joined["data"]["joined"], json!([sub.to_string(), lab.to_string()]));
@@ -292,20 +295,89 @@ fn joining_lists_the_parent_groups_and_each_end_time_has_one_event() {
     for user in &crowd {
         join(*user, sub, ends_ms);
     }
-    let cursor = run_job(cursor);
+    let cursor = world.run_schedule(cursor);
     join(crowd[0], lab, 0);
     world.decided(|tx| group::remove_member(tx, &vo(), crowd[1], lab, &root()));
-    run_job(cursor);
+    world.run_schedule(cursor);
     let deliver_all = || types(&(0..4).flat_map(|_| world.deliver()).collect::<Vec<_>>());
     assert!(!deliver_all().iter().any(|kind| kind.as_str().unwrap().contains("expire")));
     world.pass(Duration::from_mins(1));
     // Each new leader starts without a cursor.
     for expected in [[1, 2 * 61 - 3], [0, 0]] {
-        run_job(ExpiryCursor::default());
+        world.run_schedule(ScheduleCursor::default());
         let sent = deliver_all();
         assert_eq!(
             ["user.expire", "group.expire_member"].map(|name| sent.iter().filter(|kind| *kind == name).count()),
             expected
         );
     }
+}
+
+#[test]
+fn roles_and_memberships_that_start_or_end_by_the_clock_have_one_event() {
+    for is_new_leader in [false, true] {
+        let world = World::new();
+        world.receiver(&json!({ "url": URL, "events": ["user.", "group."] })).unwrap();
+        let (lab, span) = (world.group(1, "lab", None), group::Span { starts_ms: hour(1), ends_ms: hour(2) });
+        let cursor = world.run_schedule(ScheduleCursor::default());
+        world.decided(|tx| {
+            group::add_member(tx, &vo(), MIRA, lab, Some(span), user::Provenance::Administrator, &root())
+        });
+        for holder in [Person(BEN), Group(lab)] {
+            world.decided(|tx| woad_identity::role::grant(tx, &vo(), Role::Auditor, holder, Some(hour(2)), &root()));
+            for name in ["wiki/editor", "wiki/revoked", "wiki/deleted"] {
+                world.define(name, &[]);
+                world.run(|tx| role::grant(tx, &vo(), (&named(name), holder), span, &root())).unwrap();
+            }
+        }
+        let cursor = world.run_schedule(if is_new_leader { ScheduleCursor::default() } else { cursor });
+        for holder in [Person(BEN), Group(lab)] {
+            world.run(|tx| role::withdraw(tx, &vo(), (&named("wiki/revoked"), holder), &root())).unwrap();
+        }
+        world.run(|tx| role::delete(tx, &vo(), &named("wiki/deleted"), &root())).unwrap();
+        world.define("wiki/deleted", &[]);
+        let cursor = world.run_schedule(cursor);
+        world.deliver();
+        let events_after_an_hour = || {
+            world.pass(Duration::from_hours(1));
+            world.run_schedule(cursor);
+            let bodies = world.deliver().into_iter().map(|body| serde_json::from_str::<Value>(&body).unwrap());
+            bodies.map(|body| json!([body["type"], body["data"]["role"]])).collect::<Value>()
+        };
+        assert_eq!(
+            events_after_an_hour(),
+            json!([
+                ["group.start_member", null],
+                ["user.start_app_role", "wiki/editor"],
+                ["group.start_app_role", "wiki/editor"]
+            ])
+        );
+        assert_eq!(
+            events_after_an_hour(),
+            json!([
+                ["group.expire_member", null],
+                ["user.expire_role", "auditor"],
+                ["user.expire_app_role", "wiki/editor"],
+                ["group.expire_role", "auditor"],
+                ["group.expire_app_role", "wiki/editor"],
+            ])
+        );
+        assert_eq!(events_after_an_hour(), json!([]));
+    }
+}
+
+#[test]
+fn a_role_that_was_made_permanent_has_no_expiry_event() {
+    let world = World::new();
+    world.receiver(&json!({ "url": URL, "events": ["user.expire_role"] })).unwrap();
+    for role in [Role::Administrator, Role::Reader, Role::Auditor, Role::Manager(world.group(1, "lab", None))] {
+        for (user, ends_ms) in [(MIRA, Some(hour(1))), (BEN, Some(hour(1))), (BEN, None)] {
+            world.decided(|tx| woad_identity::role::grant(tx, &vo(), role, Person(user), ends_ms, &root()));
+            world.run_schedule(ScheduleCursor::default());
+        }
+    }
+    world.pass(Duration::from_hours(1));
+    world.run_schedule(ScheduleCursor::default());
+    let bodies = world.deliver();
+    assert!(bodies.len() == 4 && bodies.iter().all(|body| body.contains(&MIRA.to_string())), "{bodies:?}");
 }

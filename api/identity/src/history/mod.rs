@@ -3,8 +3,8 @@
 
 pub mod audit;
 pub(crate) mod event;
-pub mod expiry;
 pub mod figures;
 pub mod outbox;
 pub mod receiver;
 pub mod refusal;
+pub mod schedule;

@@ -8,7 +8,6 @@ use crate::app_role::AssignmentsOfHolder;
 use crate::client::registration::ClientsOfOwner;
 use crate::consent::ConsentsOfUser;
 use crate::ending::{Cause, Endings, Stage, Whose};
-use crate::expiry::ScheduledExpiries;
 use crate::group::{self, GroupsManagedBy, GroupsOfUser};
 use crate::group_request::{GroupRequestState, GroupRequestsOfPerson};
 use crate::ids::{GroupId, RealmId};
@@ -20,6 +19,7 @@ use crate::refresh::FamiliesOfUser;
 use crate::registration::{RequestStatus, RequestsOfAccount};
 use crate::restore::HeldDatesOfUser;
 use crate::role::{Holder, RolesOfHolder};
+use crate::schedule::ScheduledEvents;
 use crate::session::SessionsOfUser;
 use crate::signin::last_login;
 use crate::user::{self, Provenance, Users};
@@ -83,9 +83,10 @@ pub(super) const SHOWN: &[(TableId, &str, Look)] = &[
     (tables::HELD_END_DATES, "held_end_dates", |view, person| {
         all::<HeldDatesOfUser>(view, &person.key, |one| Ok(in_group(view, &one.key.0, one.key.2)?.chain(&one.row)))
     }),
-    (tables::SCHEDULED_EXPIRIES, "scheduled_expiries", |view, person| {
-        let all = view.scan::<ScheduledExpiries>(&person.key, None, usize::MAX)?;
-        all.iter().map(|one| Ok(in_group(view, &one.key.0, one.key.2)?.chain(&one.row))).collect()
+    (tables::SCHEDULED_EVENTS, "scheduled_events", |view, person| {
+        let all =
+            view.scan::<ScheduledEvents>(&(person.key.0.clone(), Holder::Person(person.key.1)), None, usize::MAX)?;
+        Ok(all.iter().map(|one| Facts(vec![("event", json!(one.key.2.to_string()))]).chain(&one.row)).collect())
     }),
     (tables::ENDINGS, "end", |view, person| {
         let Some(ending) = view.get::<Endings>(&(person.key.0.clone(), Whose::Person(person.key.1)))? else {

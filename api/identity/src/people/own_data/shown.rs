@@ -8,7 +8,6 @@ use time::format_description::well_known::Rfc3339;
 use crate::app_role::Assignment;
 use crate::client::registration::ClientOwner;
 use crate::consent::{Approval, Consent, Exchange};
-use crate::expiry::ScheduledExpiry;
 use crate::factor::{App, Factors, Passkey};
 use crate::grant::Grant;
 use crate::group::{Management, Membership};
@@ -20,6 +19,7 @@ use crate::refresh::RefreshFamily;
 use crate::registration::{GivenValue, RegistrationRequest};
 use crate::restore::HeldEndDate;
 use crate::role::GivenRole;
+use crate::schedule::ScheduledEvent;
 use crate::session::{Amr, Evidence, Session};
 use crate::user::{
     Address, Attribute, Certificate, Email, Enterprise, Label, LinkedIdentity, Managed, Name, Phone, Photo, Provenance,
@@ -198,7 +198,7 @@ shown! {
     }
     HeldEndDate { end_ms, held_ms, - extended_ms inherited_ms }
     GivenRole { since_ms, ends_ms, }
-    ScheduledExpiry { ends_ms, }
+    ScheduledEvent { due_ms, - born }
     Assignment { since_ms, starts_ms, ends_ms, - born }
     ClientOwner { since_ms, - by_consent }
     GivenValue { field, value, }

@@ -15,7 +15,6 @@ use crate::client::registration::{ClientOwner, ClientOwners, Registration, Regis
 use crate::client::{Client, Clients};
 use crate::consent::{Approval, Consent, Consents};
 use crate::ending::{Cause, Ending, Endings, Stage, Whose};
-use crate::expiry::{ScheduledExpiries, ScheduledExpiry};
 use crate::factor::{Factors, SecondFactors};
 use crate::grant::Grant;
 use crate::group::{GroupManagers, Management, Membership, Memberships};
@@ -29,6 +28,7 @@ use crate::refresh::{RefreshFamilies, RefreshFamily};
 use crate::registration::{RegistrationRequest, RegistrationRequests};
 use crate::restore::{HeldEndDate, HeldEndDates};
 use crate::role::{GivenRole, GivenRoles, Holder, Role};
+use crate::schedule::{ScheduledEvent, ScheduledEvents, Transition};
 use crate::session::{Session, Sessions};
 use crate::signin::{LastLogin, LastLogins};
 use crate::tables::{EXCHANGED_BY_USER, OF_PEOPLE, OfPeople};
@@ -59,7 +59,12 @@ pub(crate) fn put_all(tx: &mut Tx<'_>, of: UserId, other: UserId) {
     let policy = ScopePolicy { account: user.clone(), rule: 1, matching: 1, ..ScopePolicy::default() };
     let _ = tx.put::<ScopePolicies>((realm(), PolicyId(77)), policy).unwrap();
     let _ = tx.put::<LastLogins>((realm(), of), LastLogin { at_ms: 1 }).unwrap();
-    let _ = tx.put::<ScheduledExpiries>((realm(), of, GROUP), ScheduledExpiry { ends_ms: 1 }).unwrap();
+    let _ = tx
+        .put::<ScheduledEvents>(
+            (realm(), Holder::Person(of), Transition::MembershipEnd(GROUP)),
+            ScheduledEvent { due_ms: 1, born: 0 },
+        )
+        .unwrap();
     let _ = tx
         .put::<HeldEndDates>((realm(), of, GROUP), HeldEndDate { end_ms: 1, held_ms: 1, ..Default::default() })
         .unwrap();
