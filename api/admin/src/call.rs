@@ -10,12 +10,15 @@ use serde::de::DeserializeOwned;
 use woad_http::form::pairs;
 use woad_http::idempotency::Key;
 use woad_http::json::parse;
+use woad_http::limits::MAX_JSON_BYTES;
+use woad_http::media::Media;
 use woad_http::{BodyError, Incoming, Problem, Rejection, Requirement, Requires, Shape, Unavailable};
 use woad_identity::access::{self, Right, Seen};
 use woad_identity::realm::{self, Realms};
 use woad_identity::refusal::RefusalKind;
 use woad_identity::step::{self, NoStep, Stop};
 use woad_identity::{Caller, ClientId, RealmId};
+use woad_wire::configuration::MAX_SIMULATION_BYTES;
 use woad_wire::{Body, Endpoint, Nothing};
 
 use crate::lifecycle::Running;
@@ -98,7 +101,12 @@ fn refused(error: &BodyError) -> Rejection {
 }
 
 pub(crate) async fn body(incoming: &mut Incoming) -> Result<Bytes, Rejection> {
-    if incoming.has_body() { incoming.json_bytes().await.map_err(|error| refused(&error)) } else { Ok(Bytes::new()) }
+    if !incoming.has_body() {
+        return Ok(Bytes::new());
+    }
+    let is_simulation = incoming.parts.uri.path().ends_with("/configuration/simulate");
+    let limit = if is_simulation { MAX_SIMULATION_BYTES } else { MAX_JSON_BYTES };
+    incoming.bytes(Media::Json, limit).await.map_err(|error| refused(&error.into()))
 }
 
 impl Requirement<Admin> for NodeCall {

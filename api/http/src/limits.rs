@@ -116,7 +116,11 @@ pub const TABLE: &[(&str, &str, &str)] = &[
         "256 KiB",
         "a logo, or rules of use in which each character is encoded",
     ),
-    ("JSON body (administration)", "1 MiB", "a client with all its scopes and keys"),
+    (
+        "JSON body (administration)",
+        "1 MiB",
+        "a client with all its scopes and keys; 8 MiB for the simulation of `config plan`",
+    ),
     ("Form parameters", "64", "no grant has a third of this"),
     ("Form parameter name", "128 bytes", "no name is a third of this"),
     ("URI", "8 KiB", "more can't be a request we answer"),

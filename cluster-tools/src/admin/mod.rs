@@ -53,6 +53,8 @@ pub(crate) struct Call {
     pub(crate) if_revision: Option<u64>,
     /// Whether the node may answer with what it knows, without asking the others.
     can_be_stale: bool,
+    /// How long to wait for the response.
+    timeout: Duration,
 }
 
 impl Call {
@@ -60,7 +62,15 @@ impl Call {
     pub(crate) fn ask<B>(endpoint: &Endpoint<B>, parts: &[&str]) -> Self {
         let method = Method::from_bytes(endpoint.method.name().as_bytes()).unwrap_or_default();
         let can_be_stale = endpoint.query.contains(&STALE);
-        Self { method, path: endpoint.at(parts), body: None, idempotency_key: None, if_revision: None, can_be_stale }
+        Self {
+            method,
+            path: endpoint.at(parts),
+            body: None,
+            idempotency_key: None,
+            if_revision: None,
+            can_be_stale,
+            timeout: ANSWER,
+        }
     }
 
     /// A request with its body.
@@ -76,7 +86,15 @@ impl Call {
     /// A request for something that is no operation of the API, such as a probe.
     pub(crate) fn get(path: &str) -> Self {
         let path = path.to_owned();
-        Self { method: Method::GET, path, body: None, idempotency_key: None, if_revision: None, can_be_stale: false }
+        Self {
+            method: Method::GET,
+            path,
+            body: None,
+            idempotency_key: None,
+            if_revision: None,
+            can_be_stale: false,
+            timeout: ANSWER,
+        }
     }
 
     /// Adds a query parameter.
@@ -89,6 +107,11 @@ impl Call {
     /// The same for a parameter that may have no value.
     pub(crate) fn perhaps(self, name: &str, value: Option<impl ToString>) -> Self {
         value.into_iter().fold(self, |call, value| call.with(name, &value.to_string()))
+    }
+
+    /// Waits longer by the time for which the node may work on this request.
+    pub(crate) fn with_extra_time(self, time: Duration) -> Self {
+        Self { timeout: self.timeout + time, ..self }
     }
 
     pub(crate) fn if_revision(self, revision: u64) -> Self {

@@ -85,7 +85,7 @@ impl Remote {
     }
 
     pub(super) async fn send(&self, call: &Call) -> Result<Answer, NoAnswer> {
-        let response = self.ask(call, ANSWER).await?;
+        let response = self.ask(call, call.timeout).await?;
         let (status, age) = (response.status().as_u16(), age(response.headers()));
         let place = self.place();
         let cut = |_| NoAnswer { place: place.clone(), why: "no answer".to_owned(), sent: true };

@@ -45,7 +45,7 @@ async fn ask(path: &Path, call: &Call) -> Result<Answered, NoAnswer> {
     // Queued before the connection runs: a request that is queued while it ends can wait forever (hyper issue 4122).
     let response = sender.send_request(request);
     let connection = AbortOnDrop(tokio::spawn(connection));
-    let response = timeout(ANSWER, response).await.map_err(|_| late(true))?;
+    let response = timeout(call.timeout, response).await.map_err(|_| late(true))?;
     let response = response.map_err(|error| failed(true, error.to_string()))?;
     Ok(Answered { response, _connection: connection })
 }

@@ -1,6 +1,7 @@
 //! A realm's configuration as files have it: sections of items with fields. A node's https listener has these operations too.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -11,6 +12,10 @@ use crate::endpoint::endpoints;
 
 /// Items that one request may have.
 pub const MAX_ITEMS: usize = 100;
+/// The largest body of [`SIMULATE`], which needs a whole change in one request.
+pub const MAX_SIMULATION_BYTES: usize = 8 << 20;
+/// The time after which a node abandons a simulation.
+pub const SIMULATION_TIMEOUT: Duration = Duration::from_secs(300);
 /// The one field of a section that is a list.
 pub const LIST: &str = "list";
 /// The field with the full name that a group has before the files are applied.

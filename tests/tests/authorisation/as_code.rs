@@ -202,6 +202,7 @@ async fn a_client_applies_at_any_node_and_after_a_kill_it_ends_the_same() -> Res
     world.call("GET", "/clients/c00000", &Value::Null).await?.expect(404)?;
 
     let (first, again) = (apply(&writing, "main")?.spawn()?, apply(&writing, "main")?);
+    let without_itself = apply(&writing, "main")?;
     let has_begun =
         async || world.call("GET", "/clients/c00003", &Value::Null).await.ok().filter(|answer| answer.status == 200);
     eventually("it has begun", sized(1, 4) * PATIENCE, has_begun).await?;
@@ -220,6 +221,9 @@ async fn a_client_applies_at_any_node_and_after_a_kill_it_ends_the_same() -> Res
     ensure!(exported.matches("client_name: ").count() == count + 1 && exported.contains("access_token_alg: ES256"));
     ensure!(world.config("apply main", &exported)? == NOTHING);
     ensure!(world.config("plan main", &text.replace("RS256", "ES256"))?.ends_with(NOTHING));
+    world.file("many.yaml", &text.replace("  ci:", "  other:"))?;
+    let error = without_itself.output(6 * PATIENCE).await.err().context("the client deleted itself")?.to_string();
+    ensure!(error.contains("This client is applying the files"), "{error}");
     world.cluster.finish().await
 }
 
@@ -274,6 +278,7 @@ async fn a_change_that_cannot_finish_writes_nothing_and_a_file_can_rename_a_grou
         done.contains(r#"name: "cms" -> "lhc/exp""#) && done.contains("0 to make, 2 to change, 0 to delete"),
         "{done}"
     );
+    ensure!(done.contains("and join lhc with its roles and denials"), "{done}");
     ensure!(world.config("plan main", &renamed)? == NOTHING);
     ensure!(world.woadctl("member list main lhc/exp")?.contains("carl"));
     let capitals = renamed.replace("lhc/exp", "lhc/EXP").replace("from: cms", "from: lhc/exp");
@@ -291,6 +296,7 @@ async fn a_plan_says_what_users_lose_and_an_export_applies_to_another_realm() ->
         ("todo/editor: {groups: [cms]}, ", "", "the members of cms (1) lose the role"),
         ("{groups: [cms]}", "{}", "the members of cms (1) lose the role"),
         ("[email]", "[profile]", "the members of cms (1) may lose: profile"),
+        ("registration_groups: cms", "default_groups: later", "no effect for groups that do not exist: later"),
     ] {
         let plan = world.config("plan main", &CMS.replace(old, new))?;
         ensure!(plan.contains(effect), "{plan}");
@@ -310,10 +316,56 @@ async fn a_file_that_renames_the_parent_group_of_a_source_must_say_so_there() ->
     let world = World::new(1).await?;
     let text = "groups: {uni: {}}\nidentity_managers: {uni: {preset: scim}}\n";
     world.config("apply main", text)?;
+    let plan = world.config("plan main", &text.replace("scim", "scim, group_parent: campus"))?;
+    ensure!(plan.contains("its users move to new groups"), "{plan}");
     let renamed = text.replace("uni: {}", "campus: {renamed_from: uni}");
     world.refuses("plan main", &renamed, "add `group_parent: campus`")?;
     let complete = renamed.replace("scim", "scim, group_parent: campus");
     world.config("apply main", &complete)?;
     ensure!(world.config("plan main", &complete)? == NOTHING);
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_change_that_is_larger_than_other_requests_is_checked_as_a_whole() -> Result<()> {
+    let world = World::new(1).await?;
+    // Each client has about 20 kB.
+    let uris = json!((0..20).map(|number| format!("https://a.example/{number:0>1000}")).collect::<Vec<_>>());
+    let before = world.woadctl("config export main")?;
+    for (clients, why) in [(60, "nobody"), (420, "more than 8 MiB")] {
+        let mut text = "roles: {c0/editor: {groups: [nobody]}}\nclients:\n".to_owned();
+        for number in 0..clients {
+            writeln!(
+                text,
+                "  c{number}: {{client_name: C, grant_types: [authorization_code], redirect_uris: {uris}}}"
+            )?;
+        }
+        world.refuses("apply main --delete", &text, why)?;
+    }
+    ensure!(world.woadctl("config export main")? == before);
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_plan_and_a_dry_run_reject_a_policy_that_names_a_missing_group() -> Result<()> {
+    let world = with_member().await?;
+    let why = r#"p.cedar: line 1: Group::"nobody" does not exist"#;
+    world.refuses("plan main", &CMS.replace(r#"Group::"cms/prod""#, r#"Group::"nobody""#), why)?;
+    let file = world.file("p.cedar", r#"forbid (principal in Group::"nobody", action, resource);"#)?;
+    let dry_run = world.woadctl(&format!("app-policy save main todo --dry-run --file {}", file.display()));
+    let error = dry_run.err().context("the dry run passes")?.to_string();
+    ensure!(error.contains(why), "{error}");
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn drift_attributes_a_new_group_name_in_other_items_to_the_rename() -> Result<()> {
+    let world = with_member().await?;
+    world.woadctl("group update main cms --leaf exp")?;
+    let drift = world.steps("drift", CMS)?;
+    let author =
+        |name: &str| drift["steps"].as_array()?.iter().find(|step| step["name"] == name).map(|step| &step["author"]);
+    ensure!(author("exp").is_some_and(Value::is_array), "{drift}");
+    ensure!([author("todo"), author("todo/editor")] == [author("exp"); 2], "{drift}");
     world.cluster.finish().await
 }

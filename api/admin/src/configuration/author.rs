@@ -3,11 +3,12 @@
 use std::time::Duration;
 
 use raft_store_core::{Read, View};
+use serde_json::Value;
 use woad_http::{Problem, in_steps};
-use woad_identity::UserId;
 use woad_identity::access::{self, Right, Seen};
 use woad_identity::audit::{Said, Search};
-use woad_wire::configuration::{Form, Section};
+use woad_identity::{GroupId, UserId};
+use woad_wire::configuration::{Difference, Form, Section};
 
 use super::item::{Asking, Outcome};
 
@@ -20,11 +21,23 @@ const LONGEST: Duration = Duration::from_secs(10);
 pub(super) struct Sought {
     pub(super) section: Section,
     pub(super) object: String,
+    /// How the stored item differs from the files.
+    pub(super) changes: Vec<Difference>,
     /// The event's number, who acted, and when.
     pub(super) found: Option<(u64, String, u64)>,
 }
 
 impl Sought {
+    /// Whether the stored item has a group's name where the files do not. A rename changes it without an event of its own.
+    fn has_gained_name(&self, group: &str) -> bool {
+        let has_name = |value: &Value| {
+            value.to_string().split(['"', '\\', ',', '=']).any(|entry| {
+                entry.trim().strip_prefix(group).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+            })
+        };
+        self.changes.iter().any(|change| has_name(&change.from) && !has_name(&change.to))
+    }
+
     fn is_changed_by(&self, said: &Said<'_>) -> bool {
         let Some((kind, verb)) = said.what.split_once('.') else { return false };
         let own = match self.section {
@@ -47,6 +60,12 @@ impl Sought {
     }
 }
 
+/// The current name of the group that an event renamed or moved.
+fn renamed_group(seen: Seen<'_, impl Read>, event: &Said<'_>) -> Outcome<Option<String>> {
+    let is_rename = event.what == "group.move" || (event.what == "group.update" && event.changes.get("name").is_some());
+    Ok(GroupId::parse(&event.object).ok().filter(|_| is_rename).map_or(Ok(None), |id| seen.full_name(id))?)
+}
+
 fn author(seen: Seen<'_, impl Read>, said: &Said<'_>) -> Outcome<String> {
     let person = UserId::parse(&said.actor.id).ok().filter(|_| said.actor.kind == "user");
     let name = person.map(|id| seen.user(id)).transpose()?.flatten().map(|person| person.row.user_name);
@@ -64,7 +83,11 @@ pub(super) async fn find(asking: &Asking, all: &mut [Sought], since: u64) -> Res
         let found = seen.events(&Search { before, limit: STEP, ..Search::default() })?;
         for event in &found.events {
             let Ok(said) = serde_json::from_slice::<Said<'_>>(&event.body) else { continue };
-            for one in all.iter_mut().filter(|one| one.found.is_none() && one.is_changed_by(&said)) {
+            let renamed = renamed_group(seen, &said)?;
+            let is_cause = |one: &Sought| {
+                one.is_changed_by(&said) || renamed.as_ref().is_some_and(|name| one.has_gained_name(name))
+            };
+            for one in all.iter_mut().filter(|one| one.found.is_none() && is_cause(one)) {
                 one.found = Some((event.number, author(seen, &said)?, event.stamp.0));
             }
         }

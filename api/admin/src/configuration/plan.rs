@@ -151,7 +151,12 @@ pub(super) async fn name_authors(
         steps.iter_mut().filter(|(step, _)| is_sought(step) && step.action != Action::Compare).collect();
     let mut all: Vec<_> = steps
         .iter()
-        .map(|(step, object)| Sought { section: step.section, object: object.clone(), found: None })
+        .map(|(step, object)| Sought {
+            section: step.section,
+            object: object.clone(),
+            changes: step.changes.clone(),
+            found: None,
+        })
         .collect();
     let since = exported_at.filter(|_| steps.iter().all(|(step, _)| !step.by_hand)).unwrap_or_default();
     let is_whole = author::find(asking, &mut all, since).await?;

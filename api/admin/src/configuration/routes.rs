@@ -3,10 +3,12 @@
 use axum::Json;
 use bytes::Bytes;
 use http::StatusCode;
+use raft_store_core::Freshness;
 use woad_http::form::pairs;
 use woad_http::{
     Accepts, BearerCall, Incoming, Problem, Rejection, Requirement, Requires, Route, Routes, Services, Shape, json,
 };
+use woad_identity::access::Right;
 use woad_wire::configuration::{APPLY, Applied, EXPORT, Items, PLAN, Page, Plan, SIMULATE};
 
 use super::item::Asking;
@@ -59,8 +61,12 @@ impl Requirement<Services> for RealmCall {
             .map_err(|_| bad("The query can't be read"))?;
         let after =
             query.into_iter().find(|(name, value)| name == "after" && !value.is_empty()).map(|(_, value)| value);
-        let body = call::body(&mut call.incoming).await?;
         let asking = Asking { services: services.clone(), realm: call.realm.key, caller, request };
+        if call.incoming.has_body() {
+            // A simulation's body is too large to accept from every holder of a token.
+            services.view(&asking.request, Freshness::Linearizable, |view| asking.may(view, Right::Administer)).await?;
+        }
+        let body = call::body(&mut call.incoming).await?;
         Ok(Self { asking, section: path.next().unwrap_or_default(), after, body })
     }
 }

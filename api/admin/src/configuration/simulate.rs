@@ -1,13 +1,15 @@
 //! Plans a whole change by applying its items in a sandbox, in the order in which `woadctl config apply` does.
 
 use std::collections::BTreeSet;
+use std::time::Instant;
 
+use http::StatusCode;
 use raft_store_core::{Freshness, Sandbox, TxDecision, View};
 use serde_json::Value;
 use woad_http::{Problem, aside};
 use woad_identity::access::Right;
 use woad_identity::{GroupId, applied, client, step};
-use woad_wire::configuration::{Action, Items, Plan, RENAMED_FROM, Refusal, Section, Step, Wanted};
+use woad_wire::configuration::{Action, Items, Plan, RENAMED_FROM, Refusal, SIMULATION_TIMEOUT, Section, Step, Wanted};
 
 use super::item::{Asking, Item, Outcome, seen};
 use super::plan::{as_wanted, name_authors, rehearse, undoes};
@@ -108,11 +110,23 @@ impl SimulatedItem<'_> {
     }
 }
 
+fn check_deadline(deadline: Instant) -> Outcome<()> {
+    if Instant::now() < deadline {
+        return Ok(());
+    }
+    let detail = format!(
+        "Checking this change takes more than {} s: apply it in parts; nothing was done",
+        SIMULATION_TIMEOUT.as_secs()
+    );
+    Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail).into())
+}
+
 fn run(
     view: &View<'_>,
     asking: &Asking,
     items: &[Wanted],
     made: &[Result<Made, Problem>],
+    deadline: Instant,
 ) -> Outcome<Vec<(Step, String)>> {
     let mut sandbox = Sandbox::new(view);
     let mut all: Vec<_> =
@@ -121,7 +135,10 @@ fn run(
         let mut waiting: Vec<_> = all.iter_mut().filter(|item| item.wanted.fields.is_none() == deletes).collect();
         loop {
             let count = waiting.len();
-            waiting.iter_mut().try_for_each(|item| item.apply(&mut sandbox, asking))?;
+            for item in &mut waiting {
+                check_deadline(deadline)?;
+                item.apply(&mut sandbox, asking)?;
+            }
             waiting.retain(|item| item.refusal().is_some_and(|refusal| refusal.may_pass));
             if waiting.len() == count {
                 break;
@@ -132,6 +149,7 @@ fn run(
     let groups = items.iter().filter(|item| item.section == Section::Groups && item.fields.is_some());
     let listed = groups.map(|group| group.name.as_str()).collect();
     for item in &mut all {
+        check_deadline(deadline)?;
         if item.wanted.section == Section::Groups && item.refusal().is_none() {
             item.verify_group([view, &last], asking, &listed)?;
         }
@@ -150,15 +168,39 @@ fn run(
 }
 
 pub(super) async fn simulate(asking: &Asking, items: &Items) -> Result<Plan, Problem> {
-    let store = &asking.services.store;
+    let (store, deadline) = (&asking.services.store, Instant::now() + SIMULATION_TIMEOUT);
     let authorize = |view: &View<'_>| step::answered(asking.may(view, Right::Administer));
     store.view(&asking.request, Freshness::Linearizable, authorize).await?.answer?;
     let mut made = Vec::new();
     for wanted in &items.items {
         made.push(section::make(asking, wanted).await);
     }
-    let simulate = |view: &View<'_>| aside(|| step::answered(run(view, asking, &items.items, &made)));
+    let simulate = |view: &View<'_>| aside(|| step::answered(run(view, asking, &items.items, &made, deadline)));
     let mut steps = store.view(&asking.anew(), Freshness::Linearizable, simulate).await?.answer?;
     name_authors(asking, &mut steps, items.exported_at).await?;
     Ok(Plan { steps: steps.into_iter().map(|(step, _)| step).collect(), warnings: Vec::new() })
+}
+
+#[cfg(test)]
+mod tests {
+    use raft_store_core::Request;
+    use serde_json::json;
+    use woad_http::{Metrics, Services};
+    use woad_identity::Caller;
+    use woad_test_realm::{TestRealm, vo};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_simulation_stops_at_its_deadline() {
+        let realm = TestRealm::new(woad_http::tables());
+        let services = Services::new(realm.store(), Metrics::register(&prometheus::Registry::new()).unwrap());
+        let asking = Asking { services, realm: vo(), caller: Caller::system(), request: Request::new("r") };
+        let items = [serde_json::from_value(json!({ "section": "groups", "name": "cms", "fields": {} })).unwrap()];
+        let made = [section::make(&asking, &items[0]).await];
+        let run_until =
+            |deadline| realm.memory.look(|view| step::answered(run(view, &asking, &items, &made, deadline))).unwrap();
+        assert_eq!(run_until(Instant::now() + SIMULATION_TIMEOUT).unwrap().len(), 1);
+        assert!(run_until(Instant::now()).unwrap_err().detail().contains("apply it in parts"));
+    }
 }

@@ -58,7 +58,9 @@ impl From<DomainError> for Problem {
         let text = refused.to_string();
         let text = refused.field.map_or(text.clone(), |field| text.replacen(field, &snake(field), 1));
         let mut detail = text.chars();
-        let first = detail.next().map(|first| first.to_ascii_uppercase());
+        let starts_with_file_name =
+            text.split_once(": ").is_some_and(|(name, _)| name.contains('.') && !name.contains(' '));
+        let first = detail.next().map(|first| if starts_with_file_name { first } else { first.to_ascii_uppercase() });
         Self::new(status, first.into_iter().chain(detail).collect::<String>()).of_kind(refused.code)
     }
 }

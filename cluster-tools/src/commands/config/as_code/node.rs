@@ -6,8 +6,8 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 use woad_wire::Endpoint;
 use woad_wire::configuration::{
-    APPLY, Action, Applied, EXPORT, Fields, Form, Items, LIST, MAX_ITEMS, PLAN, Page, Plan, RENAMED_FROM, SIMULATE,
-    Section, Step, Wanted,
+    APPLY, Action, Applied, EXPORT, Fields, Form, Items, LIST, MAX_ITEMS, MAX_SIMULATION_BYTES, PLAN, Page, Plan,
+    RENAMED_FROM, SIMULATE, SIMULATION_TIMEOUT, Section, Step, Wanted,
 };
 
 use super::files::{EXPORTED_AT, Files};
@@ -19,8 +19,6 @@ use crate::output::note;
 
 /// Bytes of items after which no other one joins a request. A node takes a mebibyte.
 const PIECE_BYTES: usize = 256 * 1024;
-/// Bytes of the one request that simulates a change.
-const SIMULATION_BYTES: usize = 1_000_000;
 
 pub(super) struct Node<'a> {
     pub(super) operator: &'a Operator,
@@ -42,11 +40,20 @@ fn pieces(items: &[Wanted]) -> Vec<Vec<Wanted>> {
     all
 }
 
+fn has_field(item: &Wanted, name: &str) -> bool {
+    item.fields.as_ref().is_some_and(|fields| fields.contains_key(name))
+}
+
+/// Whether one step of a change can decide whether another succeeds.
+fn depends_on_order(items: &[Wanted], steps: &[Step]) -> bool {
+    items.iter().any(|item| item.fields.is_none() || has_field(item, RENAMED_FROM))
+        || steps.iter().any(|step| step.refusal.as_ref().is_some_and(|refusal| refusal.may_pass))
+}
+
 /// The items that have a step, and those that a rename or deletion among the steps could affect.
 fn affected(items: &[Wanted], steps: &[Step]) -> Vec<Wanted> {
     let planned: BTreeSet<_> = steps.iter().map(|step| (step.section, step.name.as_str())).collect();
     let has_step = |item: &Wanted| planned.contains(&(item.section, item.name.as_str()));
-    let has_field = |item: &Wanted, name| item.fields.as_ref().is_some_and(|fields| fields.contains_key(name));
     let renames = items.iter().any(|item| has_step(item) && has_field(item, RENAMED_FROM));
     let deletes = |section| steps.iter().any(|step| step.section == section && step.action == Action::Delete);
     let deleted: Vec<Section> =
@@ -137,11 +144,18 @@ impl Node<'_> {
             return Ok(());
         }
         let request = Items { items: affected(items, &plan.steps), exported_at };
-        let cause = if json!(request).to_string().len() > SIMULATION_BYTES {
-            "the change has more than 1 MB"
+        let cause = if json!(request).to_string().len() > MAX_SIMULATION_BYTES {
+            let cause = format!("the change has more than {} MiB", MAX_SIMULATION_BYTES >> 20);
+            if depends_on_order(&request.items, &plan.steps) {
+                return Err(Failure::Stopped(format!(
+                    "{cause}, too much to check steps that delete, rename or wait for others: apply it in parts; nothing was done"
+                )));
+            }
+            cause
         } else {
-            match self.send::<Plan>(&SIMULATE, &request).await {
-                Err(Failure::Refused { status: 404, .. }) => "the node runs an older release",
+            let call = || Call::send(&SIMULATE, &[self.realm], &request).with_extra_time(SIMULATION_TIMEOUT);
+            match self.ask::<Plan>(call).await {
+                Err(Failure::Refused { status: 404, .. }) => "the node runs an older release".to_owned(),
                 simulated => return simulated.map(|simulated| plan.steps = simulated.steps),
             }
         };

@@ -84,5 +84,8 @@ pub(super) fn plan(steps: &[Step], warnings: &[String], id: &str) -> String {
 }
 
 pub(super) fn drift(steps: &[Step]) -> String {
-    if steps.is_empty() { "no drift\n".to_owned() } else { steps.iter().map(step).collect() }
+    // Only `plan` finds out whether another step removes the cause of a refusal.
+    let describe =
+        |one: &Step| step(&Step { refusal: one.refusal.clone().filter(|refusal| !refusal.may_pass), ..one.clone() });
+    if steps.is_empty() { "no drift\n".to_owned() } else { steps.iter().map(describe).collect() }
 }
