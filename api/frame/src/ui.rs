@@ -10,7 +10,7 @@ use http::header::{CACHE_CONTROL, CONTENT_TYPE, ETAG, IF_NONE_MATCH};
 use http::{HeaderMap, HeaderValue, StatusCode, Uri};
 use raft_store_core::Freshness;
 use woad_http::Services;
-use woad_http::page::{PageCall, PageFault};
+use woad_http::page::{PageFault, SessionlessCall};
 use woad_identity::{GroupId, organisation, realm};
 
 use crate::asset::AssetCall;
@@ -101,7 +101,7 @@ pub async fn icon(_: Services, call: AssetCall) -> Response {
 ///
 /// # Errors
 /// When the store gives no answer.
-pub async fn logo(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub async fn logo(services: Services, SessionlessCall(call): SessionlessCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let (realm, parts) = (&visit.call.realm.key, &visit.call.parts);
     let logo = visit.view(Freshness::Local, |view| match visit.call.query.get("organisation").map(GroupId::parse) {

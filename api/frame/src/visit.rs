@@ -120,6 +120,15 @@ impl Visit {
         Ok(session::live(read, &self.call.realm.key, hash)?.ok())
     }
 
+    /// The session that a logout terminates. Users can sign out even while they are blocked, or their identity source is down.
+    ///
+    /// # Errors
+    /// When storage fails.
+    pub fn session_to_terminate(&self, read: &impl Read) -> Result<Option<LiveSession>, Abort> {
+        let Some(hash) = &self.call.presented_session else { return Ok(None) };
+        Ok(session::live_or_blocked(read, &self.call.realm.key, hash)?.ok())
+    }
+
     /// Binds a form to this browser: to its session, or before sign-in to a cookie of its own.
     ///
     /// # Errors

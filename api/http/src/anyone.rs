@@ -85,7 +85,7 @@ pub async fn session_caller(
 ) -> Result<Option<Caller>, StoreError> {
     let is_own = if parts.method.is_safe() { is_own } else { is_surely_own };
     let session = session_cookie::presented(&parts.headers).filter(|_| is_own(&parts.headers, &realm.row));
-    let Some(hash) = session else { return Ok(None) };
+    let Some(hash) = services.confirm_session(context, &realm.key, session).await? else { return Ok(None) };
     let look = |view: &View<'_>| -> Result<Option<Caller>, Abort> {
         let session = session::live(view, &realm.key, &hash)?.ok();
         Ok(session.map(|session| Caller::session(&session, context.client(), context.id.as_ref())))

@@ -80,7 +80,7 @@ pub use metrics::{DeviceCodeStep, HashOutcome, Metrics, RegistrationOutcome, Sig
 pub use page::{ErrorPage, OwnFormCall, PageCall, PageFault, PageRenderer, ParametersCall, error_page};
 pub use passwords::{PasswordPool, PoolError, Turn};
 pub use route::{Requirement, Requires, Route, Routes};
-pub use services::{Random, Services, SystemRandom};
+pub use services::{Random, Services, SessionCheck, SystemRandom};
 pub use steps::{Pace, in_steps};
 pub use walk::walk;
 pub use woad_admission::Network;

@@ -5,12 +5,14 @@ use std::collections::BTreeMap;
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use parking_lot::Mutex;
 use raft_store_core::{Done, Freshness, Request, Store, StoreError, Stored, Tx, TxDecision, View};
 use woad_admission::{Rates, Throttle};
 use woad_identity::RealmId;
 use woad_identity::figures::{ByClient, Figures};
 use woad_identity::keys::KeyCache;
+use woad_identity::opaque::TokenHash;
 use woad_identity::realm::{HostName, Realms};
 use woad_identity::refusal::Refusals;
 use woad_identity::signin::{self, Attempt, Proof};
@@ -22,6 +24,7 @@ use zeroize::Zeroizing;
 use crate::certificates::ClientCertificates;
 use crate::client_keys::ClientKeys;
 use crate::cluster_news::ClusterNews;
+use crate::context::RequestContext;
 use crate::device_flow::DeviceFlow;
 use crate::error::Unavailable;
 use crate::glances::Glances;
@@ -60,6 +63,11 @@ impl Random for SystemRandom {
         aws_lc_rs::rand::fill(out).map_err(|_| NoRandomness)
     }
 }
+
+/// Returns false if the identity source of a session's user does not confirm them. The node supplies this function, because
+/// the crate that queries sources depends on this one.
+pub type SessionCheck =
+    for<'a> fn(&'a Services, &'a RequestContext, &'a RealmId, &'a TokenHash) -> BoxFuture<'a, Result<bool, StoreError>>;
 
 /// Shared by all protocols. Cheap to clone: a request passes it on some ten times.
 #[derive(Clone)]
@@ -108,6 +116,8 @@ pub struct Parts {
     pub client_keys: Arc<ClientKeys>,
     /// Sends requests to other servers; `None`: none are sent.
     pub outgoing: Option<Arc<Outgoing>>,
+    /// `None`: sessions are not confirmed with identity sources.
+    pub(crate) session_check: Option<SessionCheck>,
     /// See [`Services::memory`].
     memories: Arc<Mutex<BTreeMap<TypeId, Arc<dyn Any + Send + Sync>>>>,
 }
@@ -152,6 +162,7 @@ impl Services {
             certificates: None,
             client_keys: Arc::new(ClientKeys::new(None, metrics.clone())),
             outgoing: None,
+            session_check: None,
             memories: Arc::default(),
             metrics,
         }))
@@ -177,6 +188,24 @@ impl Services {
         self.client_keys = Arc::new(ClientKeys::new(Some(Arc::clone(&outgoing)), self.metrics.clone()));
         self.outgoing = Some(outgoing);
         self
+    }
+
+    /// Confirms the session of each request with its user's identity source.
+    #[must_use]
+    pub fn with_session_check(mut self, check: SessionCheck) -> Self {
+        self.session_check = Some(check);
+        self
+    }
+
+    /// The presented session, unless it fails the [`SessionCheck`].
+    pub(crate) async fn confirm_session(
+        &self,
+        context: &RequestContext,
+        realm: &RealmId,
+        presented: Option<TokenHash>,
+    ) -> Result<Option<TokenHash>, StoreError> {
+        let (Some(check), Some(hash)) = (self.session_check, presented) else { return Ok(presented) };
+        Ok(check(self, context, realm, &hash).await?.then_some(hash))
     }
 
     /// This node's one value of a type, for crates above this one that keep something between requests.

@@ -148,12 +148,15 @@ async fn c2_c16_one_secret_a_browser_and_the_old_app_works_until_the_new_one_doe
 async fn c3_where_one_is_required_the_first_takes_a_link_that_works_in_this_browser_alone() {
     let world = World::new();
     settle(&world, SettingsPatch { mail_language: Some("en".into()), ..SettingsPatch::default() });
-    let emails = Some(vec![Email { value: "alice@example.org".into(), primary: true, ..Email::default() }]);
-    let patch = UserPatch { emails, ..UserPatch::default() };
-    world.decided(|tx| {
-        let realm = realm::get(tx, &vo())?.unwrap();
-        user::update(tx, &realm, ALICE, &patch, None, Provenance::Administrator, &Caller::system())
-    });
+    let set_email = |email: &str| {
+        let emails = Some(vec![Email { value: email.into(), primary: true, ..Email::default() }]);
+        let patch = UserPatch { emails, ..UserPatch::default() };
+        world.decided(|tx| {
+            let realm = realm::get(tx, &vo())?.unwrap();
+            user::update(tx, &realm, ALICE, &patch, None, Provenance::Administrator, &Caller::system())
+        });
+    };
+    set_email("alice@example.org");
     require_of_everybody(&world);
     let (browser, thief) = (after_password(&world, NEW).await, after_password(&world, NEW).await);
     let page = browser.get(NEW).await;
@@ -163,6 +166,9 @@ async fn c3_where_one_is_required_the_first_takes_a_link_that_works_in_this_brow
     assert_eq!(to, "alice@example.org");
     let link = text.lines().find_map(|line| line.strip_prefix(ORIGIN)).unwrap();
     assert_eq!([thief.get(link).await.status, world.browser().get(link).await.status], [410, 410]);
+    set_email("alice@lab.example");
+    assert_eq!(browser.get(link).await.status, 410, "the link went to a former address");
+    set_email("alice@example.org");
     assert_eq!(browser.get(link).await.location(), NEW);
     assert!(App::of_page(&thief.get(NEW).await.text).is_none());
 

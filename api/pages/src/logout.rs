@@ -10,7 +10,7 @@ use http::StatusCode;
 use http::header::SET_COOKIE;
 use raft_store_core::{Abort, Freshness, Read};
 use url::form_urlencoded::Serializer;
-use woad_http::page::{CSRF_FIELD, PageCall, PageFault};
+use woad_http::page::{CSRF_FIELD, PageFault, SessionlessCall};
 use woad_http::{Form, Services, cookie};
 use woad_identity::logout::{self, Logout, LogoutAsk};
 use woad_identity::session::{self, LiveSession};
@@ -60,11 +60,11 @@ struct Seen {
 
 fn seen(visit: &Visit, read: &impl Read, form: &Form) -> Result<Seen, Abort> {
     let logout = logout::evaluate(read, &visit.call.realm, &visit.services.keys, &ask(form))?;
-    Ok(Seen { logout, session: visit.session(read)? })
+    Ok(Seen { logout, session: visit.session_to_terminate(read)? })
 }
 
 /// `GET /logout`.
-pub(crate) async fn show(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn show(services: Services, SessionlessCall(call): SessionlessCall) -> Result<Response, PageError> {
     if let Some(switched) = language::switched(&call) {
         return Ok(switched);
     }
@@ -99,7 +99,7 @@ fn template(visit: &Visit, read: &impl Read, logout: &Logout, session: &LiveSess
 
 /// `POST /logout`, from one of our own forms or from a client. A client's request is redirected to `GET`, because a
 /// browser does not send the session cookie along with a form that another site posts.
-pub(crate) async fn submit(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(crate) async fn submit(services: Services, SessionlessCall(call): SessionlessCall) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let form = &visit.call.form;
     if !form.has(CSRF_FIELD) && PARAMETERS.into_iter().any(|name| form.has(name)) {

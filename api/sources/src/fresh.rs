@@ -1,14 +1,16 @@
-//! Queries a user's directory or endpoint before they get a session, a token, an assertion or an attribute certificate.
+//! Queries a user's directory or endpoint before they get or use a session, or get a token or an attribute certificate.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
+use futures::future::BoxFuture;
 use parking_lot::Mutex;
-use raft_store_core::{Abort, Freshness, Read as _, Stored, View};
+use raft_store_core::{Abort, Freshness, Read as _, StoreError, Stored, View};
 use woad_directory::presence::set_missing;
 use woad_directory::{Kind, Person, Source, runs, setting};
 use woad_http::{RequestContext, Services};
+use woad_identity::opaque::TokenHash;
 use woad_identity::presented::Presented;
 use woad_identity::realm::{self, Realms};
 use woad_identity::user::{Managed, Users};
@@ -19,7 +21,7 @@ use crate::ldap::{self, Looked, Wanted};
 use crate::remote::Remote;
 use crate::write::{Asker, Mode};
 
-/// How long a manager that was not reached is left alone, so that no token waits for it.
+/// How long a manager that failed is left alone, so that no token waits for it.
 const REST: Duration = Duration::from_secs(10);
 /// People whose last answer is remembered. Whoever is forgotten is asked about again.
 const MAX_PEOPLE: usize = 100_000;
@@ -46,8 +48,16 @@ struct Last {
     is_known: bool,
 }
 
+/// The lookups of one user at this node.
+#[derive(Default)]
+struct LookupState {
+    last: Option<Last>,
+    /// When the source last responded with an error. That may concern only this user, so others are still looked up.
+    failed: Option<Instant>,
+}
+
 /// Locked while the manager is asked, so that other requests wait for the same answer.
-type Slot = Arc<tokio::sync::Mutex<Option<Last>>>;
+type Slot = Arc<tokio::sync::Mutex<LookupState>>;
 
 /// What one manager has answered at this node.
 #[derive(Default)]
@@ -67,8 +77,8 @@ impl Answers {
 
     /// Notes the answer that a sign-in has just brought.
     pub(crate) fn note(&self, user: UserId, asked_ms: u64) {
-        if let Ok(mut last) = self.slot(user).try_lock() {
-            *last = Some(Last { asked: Instant::now(), asked_ms, is_known: true });
+        if let Ok(mut state) = self.slot(user).try_lock() {
+            *state = LookupState { last: Some(Last { asked: Instant::now(), asked_ms, is_known: true }), failed: None };
         }
     }
 
@@ -134,13 +144,15 @@ async fn mark_missing(asker: &Asker<'_>, due: &Due) -> Result<(), Fault> {
 async fn renew(asker: &Asker<'_>, due: &Due, arrived: Instant) -> Result<bool, Fault> {
     let (remote, source) = (&due.remote, due.remote.source());
     let slot = remote.answers.slot(due.user);
-    let mut last = slot.lock().await;
+    let LookupState { last, failed } = &mut *slot.lock().await;
     // Another node, or a synchronisation, has since learnt the opposite.
     last.take_if(|last| last.is_known == due.managed.missing && last.asked_ms < due.managed.read_ms);
     let is_fresh = |last: &Last| arrived.saturating_duration_since(last.asked) <= source.span(setting::MAX_AGE);
     if !last.as_ref().is_some_and(is_fresh) {
         let asked = Instant::now();
-        match ask(asker, due).await {
+        let is_backing_off = failed.is_some_and(|at| asked < at + REST);
+        let response = if is_backing_off { Err(Fault::Resting) } else { ask(asker, due).await };
+        match response {
             Ok(is_known) => {
                 remote.count("token", if is_known { "done" } else { "refused" });
                 if !is_known {
@@ -152,6 +164,8 @@ async fn renew(asker: &Asker<'_>, due: &Due, arrived: Instant) -> Result<bool, F
                 remote.failed("token", &fault);
                 if fault.is_outage() {
                     *remote.answers.rests_until.lock() = Some(Instant::now() + REST);
+                } else if matches!(fault, Fault::Answer(_)) {
+                    *failed = Some(Instant::now());
                 }
                 let (answered_ms, keep_for) =
                     (due.stored_ms.max(last.map_or(0, |it| it.asked_ms)), source.millis(setting::KEEP_FOR));
@@ -219,4 +233,23 @@ pub async fn freshen(
     presented: Presented<'_>,
 ) -> Result<(), NotFresh> {
     if Asker::of(services, context).confirm_user(&realm.key, presented).await? { Ok(()) } else { Err(NotFresh::Gone) }
+}
+
+/// [`Asker::confirm_user`] as a [`SessionCheck`](woad_http::SessionCheck). While the source is down for longer than
+/// `keep_for`, the browser counts as signed out instead of getting an error, so that it can sign in as another user.
+#[must_use]
+pub fn confirm_session<'a>(
+    services: &'a Services,
+    context: &'a RequestContext,
+    realm: &'a RealmId,
+    session: &'a TokenHash,
+) -> BoxFuture<'a, Result<bool, StoreError>> {
+    Box::pin(async move {
+        match Asker::of(services, context).confirm_user(realm, Presented::Session(session)).await {
+            Ok(is_listed) => Ok(is_listed),
+            Err(Fault::Store(error)) => Err(error),
+            // `renew` has logged and counted the failure.
+            Err(_) => Ok(false),
+        }
+    })
 }

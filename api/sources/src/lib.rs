@@ -18,7 +18,7 @@ pub mod trial;
 mod write;
 
 pub use fault::Fault;
-pub use fresh::{NotFresh, freshen, has_queryable_source};
+pub use fresh::{NotFresh, confirm_session, freshen, has_queryable_source};
 pub use own_key::with_key;
 pub use password::prove;
 pub use remote::Remote;

@@ -231,3 +231,33 @@ async fn people_move_between_identity_managers_with_the_same_sub() -> Result<()>
     ensure!(claims(&world.refresh(&world.refresh(&tokens).await?).await?.access)?["sub"] == local.id);
     world.cluster.finish().await
 }
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_open_session_follows_the_directory_and_can_sign_out_while_it_is_down() -> Result<()> {
+    if !Slapd::is_installed() {
+        return not_exercised("slapd or ldap-utils is not installed");
+    }
+    let (world, mut slapd) = World::with_directory(1, &lab(), &json!({ "max_age": "0" })).await?;
+    let is_signed_in =
+        async |browser: &mut woad_tests::Browser| anyhow::Ok(!browser.open("/account").await?.asks_for("username"));
+    let (mut alice, mut mueller) = (world.browser(), world.browser());
+    world.log_in(&mut alice, "alice", PASSWORD).await?;
+    world.log_in(&mut mueller, "mueller", PASSWORD).await?;
+    alice.open("/scim/Me").await?.answer()?.clone().expect(200)?;
+    slapd.modify(&format!("dn: {}\nchangetype: delete\n", Slapd::dn("alice")))?;
+    alice.open("/scim/Me").await?.answer()?.clone().expect(401)?;
+    ensure!(!is_signed_in(&mut alice).await?);
+    ensure!(world.woadctl("user show alice")?.contains("missing at the identity source"));
+
+    slapd.stop().await?;
+    ensure!(is_signed_in(&mut mueller).await?, "the last response is not used");
+    world.change("lab", &json!({ "keep_for": "0" })).await?;
+    ensure!(!is_signed_in(&mut mueller).await?);
+    let cookie = mueller.cookie("__Host-woad").to_owned();
+    let logout = mueller.open("/logout").await?.form("csrf")?;
+    mueller.submit(&logout).await?;
+    world.change("lab", &json!({ "keep_for": "1h" })).await?;
+    mueller.set_cookie("__Host-woad", &cookie);
+    ensure!(!is_signed_in(&mut mueller).await?, "the session was not terminated");
+    world.cluster.finish().await
+}

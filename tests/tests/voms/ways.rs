@@ -328,10 +328,51 @@ async fn a_user_whom_the_identity_source_no_longer_lists_gets_nowhere() -> Resul
         let held = ways.prepare(way, &alice).await.with_context(|| format!("preparing {way} again"))?;
         endpoint.respond_with(404, &json!({}));
         // These issue nothing and query no source. They stop after a lookup at any node.
-        if ["session", "access-token", "vo-members"].contains(&way) {
+        if ["access-token", "vo-members"].contains(&way) {
             ways.portal.refresh(&first_node.https, &job.refresh).await?.expect(400)?;
         }
         ensure!(!ways.gets_through(way, &alice, held).await.context(way)?, "a user who left gets through by {way}");
     }
+
+    // A source that is switched off counts as down.
+    endpoint.respond_with(200, &record);
+    let held = ways.prepare("passkey", &alice).await?;
+    let path = format!("/v1/realms/{}/identity-managers/hr", ways.world.realm.id);
+    let off = json!({ "settings": { "enabled": "false", "keep_for": "0" }, "untested": true }).to_string();
+    ways.world.cluster.nodes[2].admin.send("PATCH", &path, "application/json", off.into()).await?.expect(200)?;
+    ensure!(!ways.gets_through("passkey", &alice, held).await?, "a passkey works without its source");
+    ways.world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn under_an_mfa_rule_a_certificate_alone_gives_an_administrator_no_permissions() -> Result<()> {
+    let ways = Ways::new().await?;
+    let (admin, realm) = (&ways.world.cluster.nodes[2].admin, &ways.world.realm);
+    let alice = Person { password: PASSWORD.to_owned(), ..ways.world.alice.clone() };
+    let reads = async || ways.gets_through("certificate", &alice, Held::Nothing).await.ok().filter(|in_| *in_);
+    eventually("the authorities are read", READS, reads).await?;
+    let patch = async |path: &str, body: Value| {
+        admin.send("PATCH", path, "application/json", body.to_string().into()).await?.expect(200)
+    };
+    patch(&format!("/v1/realms/{}/clients/tool", realm.id), json!({ "scope": "iam:admin.write" })).await?;
+    let granted =
+        admin.send("PUT", &ways.user(&alice, "/authorities/administrator"), "application/json", Bytes::new()).await?;
+    ensure!(answered(&granted)?);
+    ways.passkey(&alice).await?;
+    let remove_factors = async || {
+        let kind = "urn:x-woad:token-type:tls-certificate";
+        let form = [("grant_type", EXCHANGE), ("subject_token_type", kind), ("scope", "iam:admin.write")];
+        let token = Tokens::of(ways.with_certificate()?.post("/token", &ways.tool, &form).await?)?.access;
+        let path = format!("/iam/authenticator-app/reset/{}", alice.id);
+        ways.there().send(ways.there().request(http::Method::DELETE, &path).bearer_auth(token)).await
+    };
+    let require_mfa = async |users| {
+        patch(&format!("/v1/realms/{}", realm.id), json!({ "settings": { "second_factor_for": users } })).await
+    };
+    require_mfa("administrators").await?;
+    let denial = remove_factors().await?.expect(401)?;
+    ensure!(denial.body.contains("second factor"), "{}", denial.body);
+    require_mfa("nobody").await?;
+    ensure!(answered(&remove_factors().await?)?);
     ways.world.cluster.finish().await
 }

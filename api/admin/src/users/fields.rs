@@ -159,6 +159,9 @@ pub(crate) struct UserView {
     /// The fields that come from there, as SCIM names them.
     #[serde(skip_serializing_if = "Option::is_none")]
     managed_fields: Option<Vec<String>>,
+    /// True while the user is blocked because their identity source no longer lists them; otherwise left out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    missing_at_source: Option<bool>,
     /// When the first of the certificates ends, as far as their texts are known; only where one person is shown.
     #[serde(skip_serializing_if = "Option::is_none")]
     certificate_ends_ms: Option<u64>,
@@ -191,6 +194,7 @@ impl UserView {
             ssh_keys: ssh_keys.collect(),
             identity_manager: row.managed.as_ref().map(|managed| managed.manager.clone()),
             managed_fields: row.managed.as_ref().map(|managed| managed.fields.clone()),
+            missing_at_source: row.managed.as_ref().and_then(|managed| managed.missing.then_some(true)),
             certificate_ends_ms: None,
             created_ms: row.created_ms,
             modified_ms: row.modified_ms,

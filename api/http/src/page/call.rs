@@ -34,9 +34,11 @@ pub struct PageCall {
     pub query: Form,
     /// What was posted; empty for other methods.
     pub form: Form,
-    /// The hash of the session's token, if the request has one. Only [`woad_identity::session::live`] tells whether the
-    /// session is valid.
+    /// The hash of the session's token, if the request has one that passes the [`SessionCheck`](crate::SessionCheck). Only
+    /// [`woad_identity::session::live`] tells whether the session is valid.
     pub session: Option<TokenHash>,
+    /// The hash of the session's token without that check, to terminate the session.
+    pub presented_session: Option<TokenHash>,
 }
 
 impl PageCall {
@@ -54,8 +56,17 @@ impl PageCall {
 
     fn new(incoming: Incoming, realm: Stored<Realms>, path: Vec<String>, query: Form, form: Form) -> Self {
         let Incoming { context, parts, .. } = incoming;
-        let session = session_cookie::presented(&parts.headers);
-        Self { context, realm, parts, path, query, form, session }
+        let presented_session = session_cookie::presented(&parts.headers);
+        Self { context, realm, parts, path, query, form, session: None, presented_session }
+    }
+
+    async fn confirm_session(self, services: &Services) -> Result<Self, Rejection> {
+        match services.confirm_session(&self.context, &self.realm.key, self.presented_session).await {
+            Ok(session) => Ok(Self { session, ..self }),
+            Err(error) => {
+                Err(error_page(services.pages.as_ref(), &self.error(PageFault::Unavailable).of_store(error)).into())
+            }
+        }
     }
 
     /// The value of a cookie.
@@ -68,7 +79,7 @@ impl PageCall {
     /// browser has neither, the page must first set [`cookie::PRE_LOGIN`] to a fresh token.
     #[must_use]
     pub fn browser(&self) -> Option<TokenHash> {
-        self.session.or_else(|| self.cookie(cookie::PRE_LOGIN).and_then(TokenHash::of_presented))
+        self.presented_session.or_else(|| self.cookie(cookie::PRE_LOGIN).and_then(TokenHash::of_presented))
     }
 
     /// The hash of the token by which this browser has opened pushed requests.
@@ -122,7 +133,18 @@ impl<S: AsRef<Services> + Sync> Requirement<S> for PageCall {
     const REQUIRES: Requires = Requires::Page;
 
     async fn admit(state: &S, incoming: Incoming) -> Result<Self, Rejection> {
-        Self::take(state.as_ref(), incoming).await
+        Self::take(state.as_ref(), incoming).await?.confirm_session(state.as_ref()).await
+    }
+}
+
+/// A request for a page that needs no valid session, and so waits for no identity source. Its `session` is always `None`.
+pub struct SessionlessCall(pub PageCall);
+
+impl<S: AsRef<Services> + Sync> Requirement<S> for SessionlessCall {
+    const REQUIRES: Requires = Requires::Page;
+
+    async fn admit(state: &S, incoming: Incoming) -> Result<Self, Rejection> {
+        PageCall::take(state.as_ref(), incoming).await.map(Self)
     }
 }
 
@@ -143,7 +165,7 @@ impl<S: AsRef<Services> + Sync> Requirement<S> for UploadCall {
         let shown = |fault, incoming: &Incoming| reject(services.pages.as_ref(), fault, incoming, Some(&realm));
         let Ok(query) = incoming.query() else { return Err(shown(PageFault::BadRequest, &incoming)) };
         let (form, files) = incoming.upload().await.map_err(|error| shown(fault(&error), &incoming))?;
-        Ok(Self { page: PageCall::new(incoming, realm, path, query, form), files })
+        Ok(Self { page: PageCall::new(incoming, realm, path, query, form).confirm_session(services).await?, files })
     }
 }
 
@@ -159,7 +181,7 @@ impl<S: AsRef<Services> + Sync> Requirement<S> for OwnFormCall {
         let request = call.context.request();
         let own = services.store.view(&request, Freshness::Local, |view| call.is_own_form(view)).await;
         match own {
-            Ok(own) if own.answer => Ok(Self(call)),
+            Ok(own) if own.answer => call.confirm_session(services).await.map(Self),
             Ok(_) => Err(error_page(services.pages.as_ref(), &call.error(PageFault::Forged)).into()),
             Err(error) => {
                 let page = call.error(PageFault::Unavailable).of_store(error);
@@ -196,7 +218,8 @@ impl<S: AsRef<Services> + Sync> Requirement<S> for ParametersCall {
             };
             parameters.extend(posted.map_err(|error| shown(&error, &incoming))?);
         }
-        let page = PageCall::new(incoming, realm, path, Form::default(), Form::default());
+        let page =
+            PageCall::new(incoming, realm, path, Form::default(), Form::default()).confirm_session(services).await?;
         Ok(Self { page, parameters })
     }
 }

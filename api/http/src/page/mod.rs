@@ -20,7 +20,7 @@ use crate::context::RequestContext;
 use crate::cookie;
 use crate::error::{RequestRejected, Unavailable};
 
-pub use call::{OwnFormCall, PageCall, ParametersCall, UploadCall};
+pub use call::{OwnFormCall, PageCall, ParametersCall, SessionlessCall, UploadCall};
 
 pub(crate) use origin::{is_own, is_surely_own};
 

@@ -39,10 +39,12 @@ pub fn needs_step_up(read: &impl Read, session: &LiveSession) -> Result<bool, Ab
 /// # Errors
 /// When storage fails.
 pub fn has_recent_login(read: &impl Read, realm: &RealmId, caller: &Caller) -> Result<bool, Abort> {
-    let now = read.now();
+    let is_recent = |auth_time_ms| read.now().0.saturating_sub(auth_time_ms) <= RECENT_MS;
     Ok(match &caller.shown {
-        Shown::Session(_, hash) => session::live(read, realm, hash)?.is_ok_and(|session| session.is_recent(now)),
-        Shown::Token(_, token) => token.sign_in().0.is_some_and(|at| now.0.saturating_sub(at) <= RECENT_MS),
+        Shown::Session(_, hash) => {
+            session::live(read, realm, hash)?.is_ok_and(|session| is_recent(session.auth_time_ms()))
+        }
+        Shown::Token(_, token) => token.sign_in().0.is_some_and(is_recent),
         Shown::Operator | Shown::ScimKey(..) | Shown::Inviter(_) | Shown::Nothing => false,
     })
 }

@@ -98,7 +98,9 @@ impl Presented<'_> {
                 return user::lookup::by_identity(read, &realm.key, account.identity()).map(of_user);
             }
             Self::Session(hash) => {
-                return of_id(session::live(read, &realm.key, hash)?.ok().map(|session| session.user().key.1));
+                return of_id(
+                    session::live_or_blocked(read, &realm.key, hash)?.ok().map(|session| session.user().key.1),
+                );
             }
             Self::AccessToken(text) => {
                 return match token::verify(read, realm, keys, text)? {

@@ -10,7 +10,6 @@ use woad_identity::scope::ScopeList;
 use woad_identity::token::GrantId;
 use woad_identity::user::CertificateIdentity;
 use woad_identity::voms;
-use woad_sources::freshen;
 
 use super::TokenRequest;
 use super::error::TokenError;
@@ -69,10 +68,10 @@ pub(super) async fn grant(
         },
     };
     let randoms = [services.random()?, services.random()?];
-    freshen(services, (&call.context, &call.realm), Presented::Certificate(&certificate)).await?;
     let done = take(
         services,
         call,
+        Presented::Certificate(&certificate),
         |tx, realm, client, _| redeem_certificate(tx, realm, client, &presented),
         |redeemed| &redeemed.permit,
     );

@@ -5,7 +5,6 @@ use woad_http::{ClientCall, Services};
 use woad_identity::client::GrantType;
 use woad_identity::code::{self, PresentedCode};
 use woad_identity::presented::Presented;
-use woad_sources::freshen;
 
 use super::TokenRequest;
 use super::error::TokenError;
@@ -27,10 +26,10 @@ pub(super) async fn grant(
         secret: &secret,
     };
     let randoms = [services.random()?, services.random()?];
-    freshen(services, (&call.context, &call.realm), Presented::Code(presented.code)).await?;
     let done = take(
         services,
         call,
+        Presented::Code(presented.code),
         |tx, realm, client, caller| code::redeem(tx, realm, client, &presented, caller),
         |redeemed| &redeemed.permit,
     );

@@ -6,7 +6,6 @@ use woad_http::{ClientCall, Services};
 use woad_identity::client::GrantType;
 use woad_identity::device::{self, PollError, PresentedDeviceCode};
 use woad_identity::presented::Presented;
-use woad_sources::{Fault, NotFresh, freshen};
 
 use super::TokenRequest;
 use super::error::TokenError;
@@ -29,19 +28,16 @@ pub(super) async fn grant(
         seed: &seed,
     };
     let randoms = [services.random()?, services.random()?];
-    match freshen(services, (&call.context, &call.realm), Presented::DeviceCode(code)).await {
-        Err(NotFresh::Fault(Fault::Store(error))) => return Err(unanswered(services, call, code, error).await),
-        result => result?,
-    }
     let done = take(
         services,
         call,
+        Presented::DeviceCode(code),
         |tx, realm, client, caller| device::redeem(tx, realm, client, &presented, caller),
         |redeemed| &redeemed.permit,
     );
     let done = match done.await {
-        Ok(done) => done,
-        Err(error) => return Err(unanswered(services, call, code, error).await),
+        Err(TokenError::Store(error)) => return Err(unanswered(services, call, code, error).await),
+        done => done?,
     };
     let (redeemed, signers) = match done.answer {
         Err(TokenError::Device(PollError::Pending)) if services.device_flow.polls_too_fast(code) => {

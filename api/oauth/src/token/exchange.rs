@@ -7,7 +7,6 @@ use woad_identity::exchange::{self, PresentedExchange};
 use woad_identity::presented::Presented;
 use woad_identity::scope::ScopeList;
 use woad_identity::token::GrantId;
-use woad_sources::freshen;
 
 use super::error::TokenError;
 use super::person::{Redeemed, Whom, take};
@@ -55,10 +54,10 @@ pub(super) async fn grant(
         secret: &secret,
     };
     let randoms = [services.random()?, services.random()?];
-    freshen(services, (&call.context, &call.realm), Presented::AccessToken(presented.subject_token)).await?;
     let done = take(
         services,
         call,
+        Presented::AccessToken(presented.subject_token),
         |tx, realm, client, _| exchange::redeem(tx, realm, &services.keys, client, &presented),
         |exchanged| &exchanged.permit,
     );

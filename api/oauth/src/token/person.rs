@@ -3,18 +3,20 @@
 use std::sync::Arc;
 
 use axum::response::Response;
-use raft_store_core::{Abort, Done, Read, Revision, StoreError, Stored, Tx, TxDecision};
+use raft_store_core::{Abort, Done, Read, Revision, Stored, Tx, TxDecision};
 use woad_http::{ClientCall, Services};
 use woad_identity::client::{AuthenticatedClient, GrantType, registration};
 use woad_identity::code;
 use woad_identity::ending::Whose;
 use woad_identity::grant::Behind;
 use woad_identity::keys::{IdTokenSigner, Signer};
+use woad_identity::presented::Presented;
 use woad_identity::realm::Realms;
 use woad_identity::refresh::RefreshToken;
 use woad_identity::token::{IdTokenAsk, Permit, id_token, issue};
 use woad_identity::user::Users;
 use woad_identity::{Caller, Decided};
+use woad_sources::{Fault, NotFresh, freshen};
 
 use super::error::TokenError;
 use super::respond::Issued;
@@ -29,14 +31,19 @@ pub(super) struct Signers {
 /// What was redeemed, and the keys that sign its tokens.
 pub(super) type Evaluated<T> = Result<(T, Signers), TokenError>;
 
-/// Redeems what a client presents in one transaction, which authenticates the client as well. The tokens are signed after it
-/// is on a quorum's disks, and carry its revision.
+/// Confirms the users behind a credential with their identity sources, and redeems it in one transaction, which authenticates
+/// the client as well. The tokens are signed after it is on a quorum's disks, and carry its revision.
 pub(super) async fn take<T: Send, E: Into<TokenError>>(
     services: &Services,
     call: &ClientCall,
+    credential: Presented<'_>,
     redeem: impl Fn(&mut Tx<'_>, &Stored<Realms>, &AuthenticatedClient, &Caller) -> Decided<T, E> + Send + Sync,
     permit: fn(&T) -> &Permit,
-) -> Result<Done<Evaluated<T>>, StoreError> {
+) -> Result<Done<Evaluated<T>>, TokenError> {
+    freshen(services, (&call.context, &call.realm), credential).await.map_err(|error| match error {
+        NotFresh::Fault(Fault::Store(error)) => TokenError::Store(error),
+        error => error.into(),
+    })?;
     let done = act(services, call, |tx, proved| evaluate(services, tx, call, proved, &redeem, permit)).await?;
     if let Ok((redeemed, _)) = &done.answer {
         count(services, call, permit(redeemed));

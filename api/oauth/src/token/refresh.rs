@@ -6,7 +6,6 @@ use woad_identity::client::GrantType;
 use woad_identity::presented::Presented;
 use woad_identity::refresh::{self, PresentedRefresh};
 use woad_identity::scope::ScopeList;
-use woad_sources::freshen;
 
 use super::TokenRequest;
 use super::error::TokenError;
@@ -30,10 +29,10 @@ pub(super) async fn grant(
         seed: &seed,
     };
     let randoms = [services.random()?, services.random()?];
-    freshen(services, (&call.context, &call.realm), Presented::RefreshToken(presented.token)).await?;
     let done = take(
         services,
         call,
+        Presented::RefreshToken(presented.token),
         |tx, realm, client, caller| refresh::redeem(tx, realm, client, &presented, caller),
         |refreshed| &refreshed.permit,
     );

@@ -10,6 +10,7 @@ use woad_frame::question::Question;
 use woad_frame::visitor::Visitor;
 use woad_http::page::{PageCall, PageFault};
 use woad_http::{Services, cookie};
+use woad_identity::access;
 use woad_identity::user::{self, LinkedIdentity, UnlinkOwnError};
 
 use crate::error::PageError;
@@ -27,7 +28,7 @@ async fn arrival(visitor: &Visitor) -> Result<Arrival, PageError> {
     let visit = &visitor.visit;
     let (arrival, now) = visitor.read(|view| Ok((login::provider::arrival(visit, view)?, view.now()))).await?;
     let arrival = arrival.ok_or_else(|| visit.fail(PageFault::Stale))?;
-    if !visitor.session.is_recent(now) {
+    if !access::can_add_credential(&visitor.session, now, false) {
         let back = come_back::continuation(visit, LINK).await?;
         return Err(PageError::instead(page::see_other(&format!("/login?continue={back}&done=again"))));
     }

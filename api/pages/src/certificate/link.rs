@@ -6,6 +6,7 @@ use raft_store_core::{Freshness, Read as _};
 use woad_frame::menu::{Menu, Place as Here};
 use woad_http::Services;
 use woad_http::page::{OwnFormCall, PageCall};
+use woad_identity::access;
 use woad_identity::session::LiveSession;
 use woad_identity::user::{self, CertificateIdentity, LinkError};
 
@@ -60,7 +61,7 @@ async fn enter(visit: &Visit) -> Result<Result<(Place, LiveSession), Response>, 
     };
     let session = visit.view(Freshness::Linearizable, |view| Ok((visit.session(view)?, view.now()))).await?;
     Ok(match session {
-        (Some(session), now) if session.is_recent(now) => Ok((place, session)),
+        (Some(session), now) if access::can_add_credential(&session, now, false) => Ok((place, session)),
         (Some(_), _) => Err(page::see_other(&place.back("/login?done=again"))),
         (None, _) => Err(page::see_other(&place.back("/login"))),
     })

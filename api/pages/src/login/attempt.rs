@@ -64,7 +64,7 @@ pub(crate) fn new_session(
         user_agent: agent.and_then(|agent| agent.to_str().ok()).unwrap_or_default().to_owned(),
     };
     let going = going.unwrap_or_default().to_owned();
-    Ok((token, NewSession { seed, old: visit.call.session, device: visit.random()?, going }))
+    Ok((token, NewSession { seed, old: visit.call.presented_session, device: visit.random()?, going }))
 }
 
 /// Counts the attempt, verifies the password, and begins the session or, where something is missing, a pending sign-in.

@@ -2,7 +2,7 @@
 
 use axum::response::Response;
 use raft_store_core::{Abort, Freshness, Read};
-use woad_http::page::{PageCall, UploadCall};
+use woad_http::page::{SessionlessCall, UploadCall};
 use woad_http::{Services, cookie};
 use woad_identity::RealmId;
 use woad_identity::saml::logout::{self, Round, Step};
@@ -36,9 +36,9 @@ async fn requested(visit: &Visit, received: Result<Received, Fault>) -> Result<R
     };
     let (realm, us) = (&visit.call.realm, us(visit).await?);
     let done = visit.transact(|tx| {
-        let before = visit.session(tx)?;
+        let before = visit.session_to_terminate(tx)?;
         let done = logout::requested(tx, (realm, &us), &received, before.as_ref(), &visit.call.caller(None))?;
-        let has_ended = visit.session(tx)?.is_none();
+        let has_ended = visit.session_to_terminate(tx)?.is_none();
         Ok(done.map(|done| done.map(|round| (round, before.filter(|_| has_ended)))))
     });
     let (round, ended) = match done.await? {
@@ -51,7 +51,10 @@ async fn requested(visit: &Visit, received: Result<Received, Fault>) -> Result<R
 }
 
 /// `GET /saml/idp/logout`. An application's answer is not read: the round goes on whatever it says.
-pub(super) async fn redirected(services: Services, call: PageCall) -> Result<Response, PageError> {
+pub(super) async fn redirected(
+    services: Services,
+    SessionlessCall(call): SessionlessCall,
+) -> Result<Response, PageError> {
     let visit = Visit::new(services, call);
     let (call, realm) = (&visit.call, &visit.call.realm.key);
     if call.query.has(REQUEST) {

@@ -6,12 +6,10 @@ use woad_http::Services;
 use woad_http::page::{PageCall, PageFault, PageRenderer as _, UploadCall};
 use woad_identity::ClientId;
 use woad_identity::authorize::PostedAnswer;
-use woad_identity::presented::Presented;
 use woad_identity::saml::{self, Fault, Pending, Received, Statement, Status};
 
 use super::provider::{refuse, us};
 use crate::error::{PageError, Pages};
-use crate::identity_source::confirm_user;
 use crate::page;
 use crate::saml_page::fresh_id;
 use crate::visit::Visit;
@@ -63,11 +61,6 @@ async fn outcome(visit: &Visit, pending: &Pending) -> Result<Option<Result<State
             pending.request.passive && query.get("error").is_some_and(|error| error.ends_with("_required"));
         return Ok(Some(Err(if needs_a_page { Status::NoPassive } else { Status::RequestDenied })));
     };
-    if let Some(session) = &visit.call.session
-        && !confirm_user(visit, Presented::Session(session)).await?
-    {
-        return Ok(Some(Err(Status::RequestDenied)));
-    }
     let redeemed = visit.transact(|tx| match visit.session(tx)? {
         Some(session) => saml::redeem(tx, &visit.call.realm, (pending, code), &session),
         None => Ok(TxDecision::NoWrite(None)),

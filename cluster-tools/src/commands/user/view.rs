@@ -64,10 +64,19 @@ fn enterprise(user: &Value) -> String {
     set.map(|(name, text)| format!("{}: {text}", name.replace('_', " "))).collect::<Vec<_>>().join(" · ")
 }
 
+fn status(user: &Value) -> String {
+    let status = cell(user, "status");
+    if is(user, "missing_at_source") {
+        format!("{status}, but blocked: missing at the identity source")
+    } else {
+        status
+    }
+}
+
 /// One row of a list.
 pub(super) fn row(user: &Value) -> Vec<String> {
     let first = members(user, "emails", "value").into_iter().next().unwrap_or_else(|| "-".to_owned());
-    vec![cell(user, "user_name"), cell(&json!({ "name": name(user) }), "name"), cell(user, "status"), first]
+    vec![cell(user, "user_name"), cell(&json!({ "name": name(user) }), "name"), status(user), first]
 }
 
 /// The same with what there is room for.
@@ -88,6 +97,7 @@ pub(super) fn table(user: &Value) -> String {
     if let Some(fields) = shown.as_object_mut() {
         for (member, value) in [
             ("name", json!(name(user))),
+            ("status", json!(status(user))),
             ("authorities", json!(authorities(user))),
             ("service_account", if is(user, "service_account") { json!(true) } else { Value::Null }),
             ("emails", json!(members(user, "emails", "value").join(" "))),

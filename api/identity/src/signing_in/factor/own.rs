@@ -82,8 +82,8 @@ impl<'a> Own<'a> {
     }
 
     /// Whether they showed a second factor in this browser a short time ago.
-    fn has_proved_all(&self, read: &impl Read) -> bool {
-        self.session.as_ref().is_some_and(|session| session.is_recent(read.now()) && session.has_second_factor())
+    fn has_proved_all(&self) -> bool {
+        self.has_recent_login && self.session.as_ref().is_some_and(LiveSession::has_second_factor)
     }
 
     /// Why they may not add an app by the API. It adds only a first factor: nothing shows that the caller holds one.
@@ -145,7 +145,7 @@ impl<'a> Own<'a> {
 pub fn remove(tx: &mut Tx<'_>, realm: &Stored<Realms>, which: &Which, caller: &Caller) -> Decided<(), NotChanged> {
     let own = Own::of(tx, realm, caller)?;
     match own.without(tx, realm, which)? {
-        Ok(_) if !own.has_proved_all(tx) => refuse(NotChanged::SignInAgain),
+        Ok(_) if !own.has_proved_all() => refuse(NotChanged::SignInAgain),
         Ok(rest) => own.keep(tx, rest),
         Err(reason) => refuse(reason),
     }
@@ -165,7 +165,7 @@ pub fn renew_recovery_codes(
     if own.factors.is_empty() {
         return refuse(NotChanged::NoSuchFactor);
     }
-    if !own.has_proved_all(tx) {
+    if !own.has_proved_all() {
         return refuse(NotChanged::SignInAgain);
     }
     let id = own.person.key.1;

@@ -7,7 +7,7 @@ use super::record::{PendingSignIn, Purpose, begin};
 use crate::ids::RealmId;
 use crate::obstacle::Obstacle;
 use crate::opaque::TokenHash;
-use crate::{Decided, factor, refuse, session};
+use crate::{Decided, access, factor, refuse, session};
 
 /// Why no sign-in was begun.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -45,7 +45,7 @@ pub fn step_up(
     }
     // A browser that was left open must not be enough to add a factor.
     let adds = purpose == Purpose::NewFactor || factor::get(tx, realm, user)?.is_empty();
-    if adds && !live.is_recent(tx.now()) {
+    if adds && !access::can_add_credential(&live, tx.now(), false) {
         return refuse(NoStepUp::SignInAgain);
     }
     let row = PendingSignIn {

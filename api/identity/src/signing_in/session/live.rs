@@ -2,9 +2,9 @@
 
 use raft_store_core::{Abort, Read, Revision, Stored, Timestamp, Tx, TxDecision};
 
+use super::TOUCH_EVERY_MS;
 use super::list::SessionId;
 use super::record::{Amr, Session, Sessions};
-use super::{RECENT_MS, TOUCH_EVERY_MS};
 use crate::ids::RealmId;
 use crate::obstacle::{self, Obstacle, Way};
 use crate::opaque::TokenHash;
@@ -35,7 +35,7 @@ pub enum NoSession {
     Stopped(Obstacle),
 }
 
-/// A valid session and its user, as read from one state. Created only by [`live`] and by signing in.
+/// A valid session and its user, as read from one state. Created only by [`live`], [`live_or_blocked`] and by signing in.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LiveSession {
     hash: TokenHash,
@@ -92,12 +92,6 @@ impl LiveSession {
         Amr::are_two_factors(&self.amr)
     }
 
-    /// Whether the person proved who they are within [`RECENT_MS`].
-    #[must_use]
-    pub const fn is_recent(&self, now: Timestamp) -> bool {
-        now.0.saturating_sub(self.row.auth_time_ms) <= RECENT_MS
-    }
-
     /// The revision of the state it was made from.
     #[must_use]
     pub const fn born(&self) -> Revision {
@@ -116,6 +110,25 @@ impl LiveSession {
 /// # Errors
 /// Inner: see [`NoSession`]. Outer: when storage fails.
 pub fn live(read: &impl Read, realm: &RealmId, hash: &TokenHash) -> Result<Result<LiveSession, NoSession>, Abort> {
+    let session = live_or_blocked(read, realm, hash)?;
+    if let Ok(session) = &session
+        && let Some(obstacle) = obstacle::between(read, &session.user, Way::Session)?
+    {
+        return Ok(Err(NoSession::Stopped(obstacle)));
+    }
+    Ok(session)
+}
+
+/// As [`live`], but also a session that becomes valid again when its user is no longer blocked. Use it only to terminate the
+/// session, or to query the user's identity source.
+///
+/// # Errors
+/// As [`live`].
+pub fn live_or_blocked(
+    read: &impl Read,
+    realm: &RealmId,
+    hash: &TokenHash,
+) -> Result<Result<LiveSession, NoSession>, Abort> {
     let Some(Stored { row, .. }) = read.get::<Sessions>(&(realm.clone(), *hash))? else {
         return Ok(Err(NoSession::Unknown));
     };
@@ -131,9 +144,6 @@ pub fn live(read: &impl Read, realm: &RealmId, hash: &TokenHash) -> Result<Resul
         return Ok(Err(NoSession::UserEnded));
     }
     let Some(user) = user::get(read, realm, id)? else { return Ok(Err(NoSession::UserGone)) };
-    if let Some(obstacle) = obstacle::between(read, &user, Way::Session)? {
-        return Ok(Err(NoSession::Stopped(obstacle)));
-    }
     LiveSession::new(*hash, row, user).map(Ok)
 }
 

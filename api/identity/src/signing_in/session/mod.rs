@@ -22,7 +22,7 @@ pub(crate) use institute::InstituteNames;
 pub use institute::{began_at, end_from_institute};
 pub use list::SessionId;
 pub(crate) use list::list;
-pub use live::{LiveSession, NoSession, live, touch, touch_is_due};
+pub use live::{LiveSession, NoSession, live, live_or_blocked, touch, touch_is_due};
 pub use record::{Amr, Evidence, InstituteSession, Session, Sessions, SessionsByUser, SessionsOfUser};
 pub use start::{MAX_SESSIONS, SessionSeed};
 

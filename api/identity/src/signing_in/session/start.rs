@@ -5,7 +5,7 @@ use std::net::IpAddr;
 use raft_store_core::{Abort, Read, Stored, Tx};
 
 use super::list::records;
-use super::live::{LiveSession, live};
+use super::live::{LiveSession, live_or_blocked};
 use super::record::{Amr, Evidence, Session, Sessions};
 use crate::backchannel;
 use crate::opaque::TokenHash;
@@ -43,7 +43,7 @@ pub(crate) fn begin(
     let now = tx.now();
     let (mut inherited_sid, mut institute) = (String::new(), None);
     if let Some(old) = old {
-        match live(tx, &realm.key, old)? {
+        match live_or_blocked(tx, &realm.key, old)? {
             Ok(before) if before.user().key == user.key => {
                 (inherited_sid, institute) = (before.sid(), before.record().institute.clone());
             }
