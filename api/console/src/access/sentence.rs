@@ -51,6 +51,8 @@ pub(super) fn about(lang: Lang, name: &str, fields: &PolicyFields) -> String {
     let mut says = fill(lang, key, &[("what", what), ("name", isolated(name))]).0;
     if fields.block_parents {
         says = format!("{says} {}", fill(lang, "rules-of-access-parents-blocked", &[]).0);
+    } else if fields.leaves_parents_open() {
+        says = format!("{says} {}", fill(lang, "weak-parents-open", &[]).0);
     }
     let Some((attribute, value)) = &fields.attribute else { return says };
     format!(

@@ -236,7 +236,9 @@ async fn who_saves_a_rule_that_changed_meanwhile_is_asked() {
     assert_eq!(other.fill(path, &theirs).await.status, 303);
     let own = [FORBID[0], FORBID[1], FORBID[2], ("lines-scopes", "storage.read:/own"), FORBID[4]];
     let clash = ada.answer_to(path, &mine, path, &own).await;
-    assert!(clash.says("It says now: “Members of atlas may not use storage.read below /theirs.”"), "{}", clash.text);
+    let rule = "Members of atlas may not use storage.read below /theirs.";
+    let warning = "Access to a folder above opens the folder that this rule forbids.";
+    assert!(clash.says(&format!("It says now: “{rule} {warning}”")), "{}", clash.text);
     assert!(clash.text.contains("storage.read:/own"), "what was typed stays");
     let note = clash.field("note");
     let own = [own[0], own[1], own[2], own[3], own[4], ("note", note.as_str())];

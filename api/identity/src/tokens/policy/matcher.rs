@@ -103,6 +103,13 @@ fn is_same_scope(one: &str, other: &str) -> bool {
     }
 }
 
+/// The scope as read by a server that removes path parameters: `/secret;x/a` is `/secret/a`. `None` if it has none.
+fn without_path_parameters(scope: &Scope) -> Option<Scope> {
+    let (name, path) = split(scope.as_str()).filter(|(_, path)| path.contains(';'))?;
+    let segments: Vec<&str> = path.split('/').filter_map(|segment| segment.split(';').next()).collect();
+    Scope::parse(&format!("{name}:{}", segments.join("/"))).ok()
+}
+
 /// A policy's scopes, made ready.
 pub(super) enum Matcher {
     All,
@@ -147,6 +154,12 @@ impl Matcher {
     /// Whether it matches a canonical scope. A path that is not normal lies below no path that is permitted, and may
     /// lie below every one that is denied.
     pub(super) fn matches(&self, rule: Rule, asked: &Scope) -> bool {
+        self.matches_as_written(rule, asked)
+            || (rule == Rule::Deny
+                && without_path_parameters(asked).is_some_and(|scope| self.matches_as_written(rule, &scope)))
+    }
+
+    fn matches_as_written(&self, rule: Rule, asked: &Scope) -> bool {
         match self {
             Self::All => true,
             Self::Equal(scopes) => scopes.iter().any(|scope| is_same_scope(scope, asked.as_str())),

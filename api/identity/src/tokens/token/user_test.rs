@@ -504,3 +504,31 @@ fn other_profiles_tell_groups_in_their_own_way() {
         assert_eq!(before["voperson_id"], json!(format!("{}@vo.example.org", uid(1))));
     }
 }
+
+#[test]
+fn path_parameters_do_not_bypass_a_denial() {
+    for matching in [Matching::Path, Matching::Equal, Matching::Regexp] {
+        let scene = Scene::plain(ALL);
+        scene.policy(Rule::Deny, matching, Selector::Account(uid(1)), Some(&["storage.read:/a/secret"])).unwrap();
+        let permit = scene.permit("storage.read:/a/secret;x storage.read:/a;x/secret storage.read:/a/open;x");
+        assert_eq!(permit.scopes().to_string(), "storage.read:/a/open;x", "{matching:?}");
+    }
+}
+
+#[test]
+fn an_unverified_email_address_is_marked_wherever_it_appears() {
+    let (scene, email) = (Scene::plain(ALL), "director@example.org");
+    let emails = Some(vec![user::Email { value: email.into(), primary: true, ..user::Email::default() }]);
+    let patch = user::UserPatch { emails, ..user::UserPatch::default() };
+    let realm = scene.realm();
+    scene.decided(|tx| user::update(tx, &realm, uid(1), &patch, None, Provenance::Administrator, &root())).unwrap();
+    let permit = scene.permit("openid email");
+    let (id_token, access_token) = (scene.id_token(&permit, None, false), scene.access("openid email"));
+    for claims in [
+        crate::authorize::testing::claims(&id_token),
+        scene.userinfo(&access_token).unwrap(),
+        scene.introspect("storage", &access_token),
+    ] {
+        assert_eq!((&claims["email"], &claims["email_verified"]), (&json!(email), &json!(false)), "{claims}");
+    }
+}
