@@ -43,6 +43,9 @@ pub(crate) struct ClientView {
     /// The user names of the people who own it.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     owners: Vec<String>,
+    /// The owners whose status keeps it from getting the scopes that its owners chose.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    blocked_owners: Vec<String>,
     /// The user name of who registered it; absent if an operator made it, or nobody was signed in.
     #[serde(skip_serializing_if = "Option::is_none")]
     registered_by: Option<String>,
@@ -62,6 +65,7 @@ impl ClientView {
         Ok(Self {
             client: shown(client)?,
             owners: seen.owners(id)?.into_iter().map(name).collect::<Result<_, _>>()?,
+            blocked_owners: seen.blocked_owners(client)?.into_iter().map(name).collect::<Result<_, _>>()?,
             registered_by: person.map(name).transpose()?,
             unused_until_ms: registration.map(|registration| registration.ends_ms).filter(|ends| *ends != 0),
         })

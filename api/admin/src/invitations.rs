@@ -44,7 +44,7 @@ pub(crate) struct InvitationView {
 
 impl InvitationView {
     fn of(open: Open) -> Result<Self, Abort> {
-        let Open { invitation, groups, inviter, claimant, mail } = open;
+        let Open { invitation, groups, inviter, claimant, mail, .. } = open;
         let state = mail.as_ref().map(outbox::Message::state).transpose()?;
         Ok(Self {
             id: invitation.key.1.to_string(),

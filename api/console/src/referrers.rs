@@ -59,5 +59,7 @@ pub(crate) const fn name_error_key(error: &GroupNameError) -> &'static str {
         GroupNameError::Locked(_) => "group-name-locked",
         GroupNameError::NotMigrated(_) => "group-name-not-migrated",
         GroupNameError::Reserved => "group-name-reserved",
+        GroupNameError::NamedByPolicy => "group-name-in-policy",
+        GroupNameError::SameAsId => "group-name-is-id",
     }
 }

@@ -3,9 +3,11 @@
 use std::time::Duration;
 
 use serde_json::{Value, json};
+use woad_identity::client::{NewClient, registration};
 use woad_identity::group::{self, MemberError, NewGroup};
+use woad_identity::role::{self, Holder, Role};
 use woad_identity::user::{self, Attribute, Authority, Provenance, Status, UserPatch};
-use woad_identity::{Caller, GroupId, UserId, realm};
+use woad_identity::{Caller, GroupId, UserId, realm, session};
 use woad_test_realm::{ANNA, NOW_MS};
 
 use crate::testing::{DIRECTORY, World, id, vo};
@@ -245,4 +247,42 @@ fn an_unresolved_mapping_neither_removes_its_group_nor_keeps_others() {
     });
     assert_eq!(sign_in(&["it"]), ["cms"]);
     assert!(sign_in(&[]).is_empty());
+}
+
+#[test]
+fn the_owner_of_an_administrative_client_does_not_move_by_name() {
+    let world = World::new();
+    world.anna();
+    let fields = json!({"client_name": "sync", "grant_types": ["client_credentials"], "scope": "iam:admin.write"});
+    let new = NewClient {
+        id: "sync".parse().unwrap(),
+        fields: serde_json::from_value(fields).unwrap(),
+        dynamically_registered: false,
+    };
+    world.client("vo", &new);
+    world.decided(|tx| registration::add_owner(tx, &vo(), &new.id, ANNA, &Caller::system()));
+    world.set(&[("move_from", "local")]);
+    assert_eq!(world.take(&json!({"entryUUID": "e1", "uid": "anna"})).outcome, Outcome::LeftOut(LeftOut::HasRole));
+}
+
+#[test]
+fn the_name_of_a_parent_group_that_the_source_has_not_created_yet_is_reserved() {
+    let world = World::new();
+    world.anna();
+    world
+        .decided(|tx| role::grant(tx, &vo(), Role::PeopleAdministrator, Holder::Person(ANNA), None, &Caller::system()));
+    let hash = world.session_of("anna").hash();
+    let anna =
+        Caller::session(&world.memory.look(|view| session::live(view, &vo(), &hash)).unwrap().unwrap(), None, "r");
+    let new = NewGroup { id: GroupId([9; 16]), name: "staff".into(), ..NewGroup::default() };
+    let error = world.memory.run(|tx| group::create(tx, &vo(), &new, &anna)).unwrap().unwrap_err();
+    assert!(error.to_string().contains("only an administrator"), "{error}");
+
+    let campus = local_group(&world, 8, "campus", None);
+    world.set(&[("group_parent", "campus/staff")]);
+    let patch = group::GroupPatch { name: Some("site".into()), ..group::GroupPatch::default() };
+    let rename = || world.memory.run(|tx| group::update(tx, &vo(), campus, &patch, None, &anna)).unwrap();
+    assert!(rename().unwrap_err().to_string().contains("identity source staff (group_parent)"));
+    local_group(&world, 9, "staff", Some("campus"));
+    rename().unwrap();
 }

@@ -225,3 +225,12 @@ async fn the_page_lists_the_audiences() {
     let (_, page) = open(&world.signed_in("alice").await, &text).await;
     assert!(page.says("The <rp> (rp), <b>storage, any grid service") && !page.text.contains("<b>"), "{}", page.text);
 }
+
+#[tokio::test]
+async fn the_page_lists_role_audiences_that_the_request_does_not_name() {
+    let world = World::new();
+    world.client("wiki", ClientPatch::default());
+    world.patch_client("rp", &ClientPatch { role_audiences: Some(vec!["wiki".into()]), ..ClientPatch::default() });
+    let (_, page) = open(&world.signed_in("alice").await, &world.continuation("rp", &[])).await;
+    assert!(page.says("The <wiki> (wiki)"), "{}", page.text);
+}

@@ -29,6 +29,9 @@ async fn an_endpoint_decides_on_groups_and_is_asked_again_before_a_token() -> Re
     provider.answer("/people?1001", 500, json!({}));
     let tokens = world.refresh(&tokens).await?;
     ensure!(groups(&tokens)? == "/op /op/cms");
+    let before = provider.asked("/people").len();
+    let tokens = world.refresh(&tokens).await?;
+    ensure!(provider.asked("/people").len() == before, "no back-off after an error");
 
     provider.answer("/people?1001", 200, told("cms"));
     world.change("op", &json!({ "max_age": "5m" })).await?;
@@ -105,12 +108,12 @@ async fn saml_linked_accounts_and_local_passwords_query_the_endpoint() -> Result
     }
     set_listed(true);
     let (mut browser, _) = provider.visit(&world, "op", &mira()).await?;
-    for (is_listed, status) in [(true, "status:Success"), (false, "status:RequestDenied")] {
-        set_listed(is_listed);
-        let form = browser.open("/saml/idp/start/wiki").await?.form("SAMLResponse")?;
-        let response = String::from_utf8(BASE64_STANDARD.decode(form.value("SAMLResponse"))?)?;
-        ensure!(response.contains(status), "{response}");
-    }
+    let form = browser.open("/saml/idp/start/wiki").await?.form("SAMLResponse")?;
+    let response = String::from_utf8(BASE64_STANDARD.decode(form.value("SAMLResponse"))?)?;
+    ensure!(response.contains("status:Success"), "{response}");
+    set_listed(false);
+    let page = browser.open("/saml/idp/start/wiki").await?;
+    ensure!(page.asks_for("password") && page.form("SAMLResponse").is_err(), "{page:?}");
     world.cluster.finish().await
 }
 
@@ -147,6 +150,17 @@ async fn a_user_who_left_loses_their_tokens_and_their_client_even_if_the_name_is
         world.at().request(Method::POST, &path).bearer_auth(admin["access_token"].as_str().unwrap_or_default());
     world.at().send(request).await?.expect(201)?;
     world.call("PATCH", "/clients/job", &json!({ "owner_scope": "compute.read" })).await?.expect(200)?;
+    let exchange = "urn:ietf:params:oauth:grant-type:token-exchange";
+    let broker = create("broker", "compute.read").await?;
+    world.call("PATCH", "/clients/broker", &json!({ "grant_types": [exchange] })).await?.expect(200)?;
+    world.call("POST", "/exchange-policies", &json!({ "rule": "PERMIT" })).await?.expect(201)?;
+    let subject = woad_tests::Tokens::of(world.at().ask_token(&job, "compute.read").await?)?.access;
+    let form = [("grant_type", exchange), ("subject_token", &subject), ("scope", "compute.read")];
+    for (status, expected) in [(200, 200), (404, 400)] {
+        respond(status, 17);
+        world.at().post("/token", &broker, &form).await?.expect(expected)?;
+    }
+    ensure!(world.call("GET", "/clients/job", &Value::Null).await?.json()?["blocked_owners"] == json!(["ben"]));
     for (status, id, is_listed) in [(200, 17, true), (404, 17, false), (200, 99, false), (200, 17, true)] {
         respond(status, id);
         ensure!((world.at().ask_token(&job, "compute.read").await?.status == 200) == is_listed, "{status} {id}");
@@ -177,5 +191,26 @@ async fn a_user_who_is_moved_to_an_endpoint_by_name_keeps_their_tokens() -> Resu
     world.woadctl("idm move --user ben --to old --yes")?;
     service.answer("/people?ben", 200, with(&told("atlas"), &json!({ "id": 17 })));
     ensure!(groups(&world.refresh(&tokens).await?)? == "/old /old/atlas");
+    world.cluster.finish().await
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_session_returns_with_its_user_unless_they_signed_out_meanwhile() -> Result<()> {
+    let (world, provider) = world(&json!({})).await?;
+    world.change("op", &json!({ "endpoint": format!("{}/people", provider.origin), "max_age": "0" })).await?;
+    let set_listed = |is_listed| provider.answer("/people?1001", if is_listed { 200 } else { 404 }, told("atlas"));
+    set_listed(true);
+    let (mut browser, _) = provider.visit(&world, "op", &mira()).await?;
+    for is_listed in [true, false, true, false] {
+        set_listed(is_listed);
+        ensure!(browser.open("/account").await?.asks_for("username") != is_listed);
+    }
+    let (cookie, lookups) = (browser.cookie("__Host-woad").to_owned(), provider.asked("/people").len());
+    let logout = browser.open("/logout").await?.form("csrf")?;
+    browser.submit(&logout).await?;
+    ensure!(provider.asked("/people").len() == lookups, "the logout waits for the endpoint");
+    set_listed(true);
+    browser.set_cookie("__Host-woad", &cookie);
+    ensure!(browser.open("/account").await?.asks_for("username"), "the session was not terminated");
     world.cluster.finish().await
 }

@@ -57,7 +57,7 @@ fn a_ban_follows_its_group_through_a_rename_and_a_rollback() {
         .unwrap();
     let revision = || world.asking(|view, asker, _| asker.revision(view));
     let compiled = revision();
-    world.rename(guests, "the \"visitors\"", &world.caller("helen")).unwrap();
+    world.rename(guests, "the \"visitors\"", &world.caller("ada")).unwrap();
     assert_ne!(revision(), compiled, "nodes must compile the policies again");
     world.join(BEN, world.group(2, "guests", None));
     let reasons = || ["mira", "ben"].map(|user| world.reason(user, &json!({})));
@@ -115,7 +115,7 @@ fn only_an_administrator_gives_a_group_the_name_that_a_stored_policy_waits_for()
     let new = NewGroup { id: GroupId([4; 16]), name: "leads".into(), parent: Some(lab), ..NewGroup::default() };
     refused(world.run(|tx| group::create(tx, &vo(), &new, &helen).step()), "name-reserved");
     world.join(MIRA, world.group(4, "leads", Some(3)));
-    world.rename(lab, "institute", &helen).unwrap();
+    world.rename(lab, "institute", &root()).unwrap();
     assert_eq!(world.reason("mira", &json!({})), Value::Null);
 }
 
@@ -164,4 +164,34 @@ fn a_user_name_that_is_the_id_of_another_user_gets_no_decision() {
     });
     assert_eq!(world.reason(&MIRA.to_string(), &json!({})), "unknown_subject");
     assert_eq!(world.reason("ada", &json!({ "author": MIRA.to_string() })), "invalid_value");
+}
+
+#[test]
+fn only_an_administrator_renames_or_moves_a_group_that_a_policy_names() {
+    let world = World::new();
+    let (lab, guests, other) =
+        (world.group(1, "lab", None), world.group(2, "guests", Some(1)), world.group(3, "other", None));
+    world.save(SCHEMA, &forbid(r#"principal in Group::"lab/guests""#)).unwrap();
+    let helen = world.caller("helen");
+    for id in [lab, guests] {
+        refused(world.rename(id, "visitors", &helen), "only an administrator");
+        refused(world.run(|tx| group::set_parent(tx, &vo(), id, Some(other), &helen).step()), "only an administrator");
+    }
+    world.rename(other, "visitors", &helen).unwrap();
+}
+
+#[test]
+fn the_full_name_of_a_group_is_never_the_id_of_another() {
+    let world = World::new();
+    let (admins, members, unused) = (world.group(1, "admins", None), world.group(2, "members", None), GroupId([9; 16]));
+    let create = |name: String| {
+        let new = NewGroup { id: unused, name, ..NewGroup::default() };
+        world.run(|tx| group::create(tx, &vo(), &new, &root()).step())
+    };
+    refused(world.rename(members, &admins.to_string(), &root()), "id of another group");
+    refused(create(admins.to_string()), "id of another group");
+    let nested = world.group(3, &admins.to_string(), Some(2));
+    refused(world.run(|tx| group::set_parent(tx, &vo(), nested, None, &root()).step()), "id of another group");
+    world.rename(members, &unused.to_string(), &root()).unwrap();
+    refused(create("new".into()), "id of another group");
 }

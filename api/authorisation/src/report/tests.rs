@@ -136,6 +136,21 @@ fn the_weak_report_lists_open_parents_exempt_clients_and_local_passwords_across_
     assert_eq!(rows, ["mira local-password", "scope policy 2 parents-open", "wiki owner-exempt"]);
 }
 
+#[test]
+fn the_weak_report_lists_a_registered_client_outside_its_pairwise_sector() {
+    let world = World::new();
+    for (id, uri) in [("shop", "https://shop.example/cb"), ("poll", "https://poll.example/cb")] {
+        let fields = serde_json::json!({
+            "client_name": id, "grant_types": ["authorization_code"], "redirect_uris": [uri], "pairwise_sector": "shop.example",
+        });
+        let (id, fields) = (id.parse().unwrap(), serde_json::from_value(fields).unwrap());
+        world.client("vo", &woad_identity::client::NewClient { id, fields, dynamically_registered: true });
+    }
+    let mut rows = cells(&world.report("weak", &[]), &["client_id", "code"]);
+    rows.retain(|row| row.ends_with("sector"));
+    assert_eq!(rows, ["poll unverified-sector"]);
+}
+
 const ROLES: [&str; 3] = ["wiki/reader", "wiki/editor", "staff"];
 
 /// Changes something, or is refused.

@@ -7,7 +7,7 @@ use woad_identity::policy::RealmPolicies;
 use woad_identity::realm::{Realm, Realms};
 use woad_identity::scope::system::Power;
 use woad_identity::user::Users;
-use woad_identity::{RealmId, domain, idm};
+use woad_identity::{RealmId, access, domain, idm};
 
 use super::table::{Columns, Row, Step, each_person, each_record};
 use crate::policy::ineffective_policies;
@@ -20,7 +20,7 @@ const OLD_SECRET_MS: u64 = 730 * DAY_MS;
 const USERS_CURSOR: &str = "users.";
 
 /// Each finding's code, what it means, and its cure.
-pub const WEAKNESSES: [(&str, &str, &str); 14] = [
+pub const WEAKNESSES: [(&str, &str, &str); 15] = [
     (
         "no-second-factor",
         "Administrators need no second factor.",
@@ -58,6 +58,11 @@ pub const WEAKNESSES: [(&str, &str, &str); 14] = [
         "all-roles",
         "It can get its users' roles in every other client.",
         "List the clients that it calls: woadctl client update --role-audience.",
+    ),
+    (
+        "unverified-sector",
+        "It gets the pairwise subjects of a host that it may not control.",
+        "Unless its owners run that host, remove its other URIs and the grants that use no redirect URI.",
     ),
     (
         "unresolved-reference",
@@ -145,6 +150,7 @@ fn client_rows(view: &View<'_>, realm: &Realm, client: &Stored<Clients>) -> Resu
     let has_users = client.row.saml.is_none()
         && client.row.grant_types.len() > usize::from(client.row.may_use(GrantType::ClientCredentials));
     found.push(("all-roles", has_users && client.row.has_all_role_audiences()));
+    found.push(("unverified-sector", access::has_unverified_sector(&client.row)));
     let id = client.key.1.as_str();
     let mut all = rows(Some(id), &client.row.client_name, &found);
     let is_unresolved = has_unknown_role_audience(view, &client.key.0, &client.row.role_audiences)?;

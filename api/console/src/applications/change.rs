@@ -3,7 +3,7 @@
 use askama::Template;
 use axum::response::Response;
 use http::StatusCode;
-use raft_store_core::{Abort, Level, Read, Stored, TxDecision, View};
+use raft_store_core::{Abort, Denied, Level, Read, Stored, TxDecision, View};
 use serde_json::Value;
 use woad_frame::error::PageError;
 use woad_frame::faults::Faults;
@@ -17,7 +17,7 @@ use woad_frame::written::Written;
 use woad_frame::{client_words, page};
 use woad_http::Services;
 use woad_http::page::PageCall;
-use woad_identity::access::Right;
+use woad_identity::access::{Right, manages_client};
 use woad_identity::client::{self, ClientPatch, Clients, InvalidClient, NoSuchClientOr, is_redirect_uri, object};
 use woad_identity::token::Profile;
 use woad_identity::{ClientId, realm};
@@ -147,6 +147,9 @@ fn template(
     refused: &Refused,
 ) -> Result<Option<ChangeTemplate>, Abort> {
     let Some(known) = Known::of(visitor, view, id, part)? else { return Ok(None) };
+    if !manages_client(view, visitor.realm(), &visitor.caller, id)? {
+        return Err(Abort::denied(Denied::Outranked));
+    }
     let lang = visitor.lang();
     let input = |setting: &Setting| {
         let mut input = setting.input(lang, &setting.value(&known.fields, known.profile)).typed_in(visitor.form());

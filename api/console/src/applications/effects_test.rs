@@ -33,7 +33,9 @@ use super::tests::save;
 use crate::testing::{MIRA, World, vo};
 
 /// What only the token endpoint or the outbox shows: their crates have tests of their own for these.
-const ELSEWHERE: [&str; 8] = [
+const ELSEWHERE: [&str; 10] = [
+    "owner_scope",
+    "lines-locked_fields",
     "lines-role_audiences",
     "backchannel_logout_uri",
     "dpop_bound_access_tokens",

@@ -181,6 +181,10 @@ fn access(is_administrator: bool) -> Vec<Setting> {
         Field("introspect_own_audience_only"), Tick, "applications-own-audience", "applications-own-audience-hint",
             |client| client.allow_introspection && has_proof(client);
         Field("requests_per_minute"), Number, "applications-rate", "applications-rate-hint", always;
+        Field("owner_scope"), Line("text"), "applications-owner-scope", "applications-owner-scope-hint",
+            |client| client.dynamically_registered || !client.owner_scope.is_empty();
+        Field("locked_fields"), Lines, "applications-locked-fields", "applications-locked-fields-hint",
+            |client| !client.locked_fields.is_empty();
     };
     let roles = settings! {
         Field("role_audiences"), Lines, "applications-role-audiences", "applications-role-audiences-hint", always;

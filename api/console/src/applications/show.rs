@@ -50,6 +50,8 @@ struct PageTemplate {
     ends: Option<Moment>,
     words: ClientWords,
     id: String,
+    /// The other clients whose roles it gets.
+    role_audiences: String,
     issuer: String,
     /// If it speaks SAML: its entity id, and the address of our metadata.
     saml: Option<(String, String)>,
@@ -73,16 +75,18 @@ struct Owner {
     name: String,
     /// Their page, for whoever may see people.
     href: Option<String>,
+    /// Whether their status keeps the client from getting the scopes that its owners chose.
+    blocks_scopes: bool,
 }
 
 impl Owner {
-    fn of(id: UserId, person: Option<&Stored<People>>, sees_people: bool) -> Self {
+    fn of(id: UserId, person: Option<&Stored<People>>, sees_people: bool, blocks_scopes: bool) -> Self {
         let name = person.map(|person| match person.row.display_name.as_str() {
             "" => person.row.user_name.clone(),
             name => name.to_owned(),
         });
         let href = person.filter(|_| sees_people).map(|_| format!("/people/{id}"));
-        Self { id: id.to_string(), name: name.unwrap_or_else(|| id.to_string()), href }
+        Self { id: id.to_string(), name: name.unwrap_or_else(|| id.to_string()), href, blocks_scopes }
     }
 }
 
@@ -100,7 +104,7 @@ fn template(visitor: &Visitor, view: &View<'_>, id: &ClientId) -> Result<Option<
     let Some(client) = seen.client(id)? else { return Ok(None) };
     let shell = visitor.shell(view, Place::Applications)?;
     let manages = manages_client(view, &realm.key, &visitor.caller, id)?;
-    let owners = owners(visitor, view, seen, id)?;
+    let owners = owners(visitor, view, seen, &client)?;
     let (row, method) = (&client.row, client.row.auth_method()?);
     let registration = seen.registration(id)?;
     let own = OwnWords::of(view, &realm.key)?;
@@ -124,6 +128,11 @@ fn template(visitor: &Visitor, view: &View<'_>, id: &ClientId) -> Result<Option<
         ends: registration.filter(|row| row.ends_ms != 0).map(|row| moment::day(lang, row.ends_ms)),
         words: words(lang, &own, visitor, &client)?,
         id: id.to_string(),
+        role_audiences: if row.has_all_role_audiences() {
+            lang.text("consent-any-application")
+        } else {
+            row.role_audiences.join(", ")
+        },
         issuer: realm.row.issuer.clone(),
         saml: (row.saml.as_ref())
             .map(|saml| (saml.application.entity_id.clone(), endpoint(&realm.row.issuer, METADATA_PATH))),
@@ -142,8 +151,14 @@ fn words(lang: Lang, own: &OwnWords, visitor: &Visitor, client: &Stored<Clients>
     ClientWords::new(lang, own, &visitor.visit.call.realm.row, client, &client.row.scopes()?)
 }
 
-fn owners(visitor: &Visitor, view: &View<'_>, seen: Seen<'_, View<'_>>, id: &ClientId) -> Result<Vec<Owner>, Abort> {
+fn owners(
+    visitor: &Visitor,
+    view: &View<'_>,
+    seen: Seen<'_, View<'_>>,
+    client: &Stored<Clients>,
+) -> Result<Vec<Owner>, Abort> {
     let sees_people = access::which(view, visitor.realm(), &visitor.caller, &[Right::ReadPeople])? == [true];
-    let owner = |id: UserId| Ok(Owner::of(id, seen.user(id)?.as_ref(), sees_people));
-    seen.owners(id)?.into_iter().map(owner).collect()
+    let blocked = seen.blocked_owners(client)?;
+    let owner = |id: UserId| Ok(Owner::of(id, seen.user(id)?.as_ref(), sees_people, blocked.contains(&id)));
+    seen.owners(&client.key.1)?.into_iter().map(owner).collect()
 }

@@ -292,3 +292,31 @@ async fn nobody_without_the_right_sees_applications() {
     let headers = [("content-type", woad_test_realm::FORM), ("sec-fetch-site", "same-origin")];
     assert_eq!(mira.send("POST", "/applications/sky/status", &headers, &body).await.status, 403);
 }
+
+#[tokio::test]
+async fn an_administrator_sees_which_owner_blocks_a_client_and_edits_its_limits() {
+    let world = World::new();
+    client(&world, "wiki", json!({}));
+    client(
+        &world,
+        "sky",
+        json!({"grant_types": ["client_credentials"], "scope": "compute.read", "role_audiences": ["wiki"]}),
+    );
+    let (ada, id) = (world.browser("ada"), ClientId::parse("sky").unwrap());
+    ada.answer_to(SKY, &ada.get(SKY).await, &format!("{SKY}/owners"), &[("person", "mira")]).await;
+    let limits = json!({"owner_scope": "compute.read", "locked_fields": ["client_name"]});
+    world.patch_client("sky", &serde_json::from_value(limits).unwrap());
+    let is_blocked = async || ada.get(SKY).await.says("This owner can’t get tokens");
+    assert!(!is_blocked().await && ada.get(SKY).await.says("Gets the roles of other clients"));
+    world.set_person_active(MIRA, false);
+    assert!(is_blocked().await);
+
+    let form = format!("{SKY}/change?part=access");
+    let locks_after = async |changes: &[(&str, &str)]| {
+        save(&ada, &form, &ada.get(&form).await, changes).await;
+        world.seen(|seen| seen.client(&id)).unwrap().row.locked_fields
+    };
+    assert_eq!(locks_after(&[("grant-password", "true")]).await, ["client_name", "grant_types"]);
+    assert!(locks_after(&[("owner_scope", ""), ("lines-locked_fields", "")]).await.is_empty());
+    assert!(!is_blocked().await);
+}

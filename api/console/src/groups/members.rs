@@ -79,17 +79,17 @@ impl Wanted<'_> {
         let some_end = all.iter().any(|one| self.ends_soon(one));
         let mut known: BTreeMap<Id, Stored<Memberships>> =
             all.into_iter().filter(|one| self.has(one)).map(|one| (one.key.1.0, one)).collect();
-        let query = Query { among: Some(known.keys().copied().collect()), count: LISTED, ..self.query() };
+        let query = Query { among: Some(known.keys().copied().collect()), count: LISTED, ..self.query(seen) };
         let found = query.page(&lists.users);
         let rows = found.ids.iter().filter_map(|id| known.remove(id)).collect();
         Ok(Found { rows, next: found.next, total: found.total, everybody, some_end })
     }
 
     /// People by user name.
-    fn query(&self) -> Query {
+    fn query(&self, seen: Seen<'_, View<'_>>) -> Query {
         let after = Some(self.after).filter(|after| !after.is_empty());
         let after = after.and_then(|after| Place::parse(Field::UserName, false, after));
-        Query { words: Query::words(self.text), after, ..Query::default() }
+        Query { words: Query::words(self.text), summary_only: seen.is_summary_only(), after, ..Query::default() }
     }
 
     /// Members of a large group, and where the next page begins.
@@ -134,7 +134,7 @@ impl Wanted<'_> {
         lists: &OfRealm,
         group: GroupId,
     ) -> Result<(Vec<Stored<Memberships>>, Option<String>), Abort> {
-        let found = Query { count: LOOKED_AT, ..self.query() }.page(&lists.users);
+        let found = Query { count: LOOKED_AT, ..self.query(seen) }.page(&lists.users);
         let (mut rows, mut last) = (Vec::new(), None);
         for id in found.ids.into_iter().map(UserId) {
             if rows.len() == LISTED {
@@ -170,7 +170,7 @@ impl File {
             let next = some.last().filter(|_| some.len() == STEP).map(|last| last.key.1);
             let mut known: BTreeMap<Id, u64> =
                 some.iter().filter(|one| wanted.has(one)).map(|one| (one.key.1.0, one.row.ends_ms)).collect();
-            let query = Query { among: Some(known.keys().copied().collect()), count: STEP, ..wanted.query() };
+            let query = Query { among: Some(known.keys().copied().collect()), count: STEP, ..wanted.query(seen) };
             let mut rows = String::new();
             for id in query.page(&lists.users).ids {
                 let Some(user) = seen.user(UserId(id))?.map(|user| user.row) else { continue };

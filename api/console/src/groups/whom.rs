@@ -42,7 +42,10 @@ pub(super) fn look(seen: Seen<'_, View<'_>>, lists: &OfRealm, text: &str) -> Res
         if words.is_empty() {
             return Ok(Whom::Nobody);
         }
-        for id in (Query { words, count: FEW, ..Query::default() }).page(&lists.users).ids {
+        for id in (Query { words, summary_only: seen.is_summary_only(), count: FEW, ..Query::default() })
+            .page(&lists.users)
+            .ids
+        {
             found.extend(seen.user(UserId(id))?);
         }
     }

@@ -1,6 +1,7 @@
 //! `GET /account/applications`.
 
 use askama::Template;
+use askama::filters::Safe;
 use axum::response::Response;
 use http::StatusCode;
 use raft_store_core::{Abort, View};
@@ -40,6 +41,7 @@ struct Allowed {
     id: String,
     name: String,
     access: AccessWords,
+    audiences: Option<Safe<String>>,
     since: Moment,
     until: Option<Moment>,
     /// What is special about it.
@@ -58,7 +60,7 @@ struct Own {
 }
 
 impl Allowed {
-    fn of(lang: Lang, own: &OwnWords, realm: &Realm, access: &Access) -> Result<Self, Abort> {
+    fn of(view: &View<'_>, lang: Lang, own: &OwnWords, realm: &Realm, access: &Access) -> Result<Self, Abort> {
         let name = client_words::name(&access.client).to_owned();
         let note = if access.client.row.approved_for_everybody {
             Some("own-applications-vouched")
@@ -68,6 +70,12 @@ impl Allowed {
         Ok(Self {
             id: access.client.key.1.to_string(),
             access: AccessWords::of(lang, own, realm, &access.client.row, &access.scopes)?,
+            audiences: client_words::audiences(
+                view,
+                &access.client.key.0,
+                lang,
+                (&access.audiences, &access.client.row.role_audiences),
+            )?,
             since: moment::day(lang, access.since_ms),
             until: access.until_ms.map(|until| moment::minute(lang, until)),
             note: note.map(|key| lang.text(key)),
@@ -99,7 +107,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let template = visitor.read(|view| {
         let seen = visitor.see(view, Right::ActFor(visitor.id()))?;
         let (accesses, words) = (seen.accesses(visitor.id())?, OwnWords::of(view, &realm.key)?);
-        let allowed = accesses.clients.iter().map(|access| Allowed::of(lang, &words, &realm.row, access));
+        let allowed = accesses.clients.iter().map(|access| Allowed::of(view, lang, &words, &realm.row, access));
         let allowed = allowed.collect::<Result<Vec<_>, _>>()?;
         let shell = visitor.shell(view, Place::OwnApplications)?;
         Ok(ApplicationsTemplate {

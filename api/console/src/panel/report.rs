@@ -72,6 +72,7 @@ const WEAKNESSES: &[(&str, [&str; 2])] = &[
     ("power-by-secret", ["weak-power-by-secret", "weak-power-by-secret-cure"]),
     ("owner-exempt", ["weak-owner-exempt", "weak-owner-exempt-cure"]),
     ("all-roles", ["weak-all-roles", "weak-all-roles-cure"]),
+    ("unverified-sector", ["weak-unverified-sector", "weak-unverified-sector-cure"]),
     ("unresolved-reference", ["weak-unresolved-reference", "weak-unresolved-reference-cure"]),
     ("ineffective-policy", ["weak-ineffective-policy", "weak-ineffective-policy-cure"]),
     ("parents-open", ["weak-parents-open", "weak-parents-open-cure"]),

@@ -153,7 +153,7 @@ pub(super) async fn show(services: Services, call: PageCall) -> Result<Response,
     let rows = if chooses { paging::rows(call).min(paging::MOST_BOXES) } else { paging::rows(call) };
     let found = visitor.lists(Right::FindPeople, |seen, lists| {
         let query = ordered(filter.query(seen, lists, now_ms)?, &call.query);
-        let query = Query { certificates: rights.reads, count: rows, ..query };
+        let query = Query { certificates: rights.reads, summary_only: seen.is_summary_only(), count: rows, ..query };
         let page = query.page(&lists.users);
         let mut shown = Vec::with_capacity(page.ids.len());
         for id in &page.ids {

@@ -72,6 +72,7 @@ async fn people(visitor: &Visitor, search: &str) -> Result<Found, PageError> {
     let words = Query::words(search);
     let query = Query { words, certificates, by: Field::FamilyName, count: SHOWN, ..Query::default() };
     let found = visitor.lists(Right::FindPeople, |seen, lists| {
+        let query = Query { summary_only: seen.is_summary_only(), ..query.clone() };
         let (page, mut links) = (query.page(&lists.users), Vec::new());
         for id in page.ids {
             let Some(person) = seen.user(UserId(id))? else { continue };

@@ -14,7 +14,7 @@ use woad_identity::text::mailbox;
 use woad_identity::user::User;
 
 use super::give::fulfil;
-use super::mail::tell_inviter;
+use super::mail::request_approval;
 use super::{NoInvitation, gone};
 
 /// How long a decision may take, once somebody asks for it.
@@ -76,7 +76,7 @@ pub fn accept(
     let row = Invitation { claimant: id.0.to_vec(), claimed_ms: now.0, ends_ms: patience(now).0, ..found.row.clone() };
     // Cannot fail with `Taken`: it keeps its own token.
     let _ = tx.put::<Invitations>(found.key.clone(), row)?;
-    tell_inviter(tx, realm, &found, id, random)?;
+    request_approval(tx, realm, &found, id, random)?;
     domain::record(tx, &allowed, "invitation.claim", &named, of)?;
     Ok(TxDecision::Commit(Ok(Accepted::Asked)))
 }

@@ -1,6 +1,8 @@
 //! What an invited member gets.
 
-use raft_store_core::{Abort, Stored, Tx};
+use std::collections::BTreeSet;
+
+use raft_store_core::{Abort, Read, Stored, Tx};
 use woad_identity::invitation::Invitations;
 use woad_identity::user::Provenance;
 use woad_identity::{Caller, UserId, domain, group};
@@ -19,4 +21,22 @@ pub(super) fn fulfil(
     }
     tx.delete::<Invitations>(&invitation.key)?;
     Ok(())
+}
+
+/// The full names of the groups that a member would join by an invitation, including parent groups.
+pub(super) fn groups_to_join(
+    read: &impl Read,
+    invitation: &Stored<Invitations>,
+    member: UserId,
+) -> Result<Vec<String>, Abort> {
+    let (realm, mut names) = (&invitation.key.0, BTreeSet::new());
+    let memberships = domain::group::memberships_of(read, realm, member)?;
+    for id in invitation.row.groups()? {
+        for group in domain::group::chain(read, realm, id)?.unwrap_or_default() {
+            if !memberships.iter().any(|membership| membership.key.2 == group.key.1) {
+                names.extend(domain::group::full_name(read, realm, group.key.1)?);
+            }
+        }
+    }
+    Ok(names.into_iter().collect())
 }

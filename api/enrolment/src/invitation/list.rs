@@ -13,6 +13,7 @@ use woad_identity::realm::Realms;
 use woad_identity::user::User;
 use woad_identity::{RealmId, UserId};
 
+use super::give::groups_to_join;
 use crate::offered::{OfferedGroup, offered_groups};
 
 /// An invitation, with what its record names by ids.
@@ -24,8 +25,10 @@ pub struct Open {
     pub groups: Vec<String>,
     /// The member who invites; `None`: an operator, or somebody who is gone.
     pub inviter: Option<User>,
-    /// The member with another address who wants to use it.
+    /// The member who waits for approval to use it.
     pub claimant: Option<User>,
+    /// The groups that the claimant would join. Only [`list`] sets this, and only if its caller can approve.
+    pub approvable_groups: Option<Vec<String>>,
     /// What became of the mail; `None`: that is forgotten.
     pub mail: Option<Message>,
 }
@@ -40,7 +43,14 @@ impl Open {
         let names = row.groups()?.into_iter().map(|id| group::full_name(read, realm, id));
         let groups = names.collect::<Result<Vec<_>, _>>()?.into_iter().flatten().collect();
         let mail = read.get::<Outbox>(&(realm.to_string(), row.message()?))?.map(|message| message.row);
-        Ok(Self { groups, inviter: person(row.inviter()?)?, claimant: person(row.claimant()?)?, mail, invitation })
+        Ok(Self {
+            groups,
+            inviter: person(row.inviter()?)?,
+            claimant: person(row.claimant()?)?,
+            approvable_groups: None,
+            mail,
+            invitation,
+        })
     }
 }
 
@@ -91,7 +101,13 @@ pub fn list(view: &View<'_>, realm: &Stored<Realms>, caller: &Caller) -> Result<
         };
         known.insert(found.row.groups.clone(), may);
         if waits && may {
-            all.push(Open::new(view, found)?);
+            let approvable_groups = match found.row.claimant()? {
+                Some(member) if access::can_add_invitee(view, &realm.key, &found.row, member, caller)? => {
+                    Some(groups_to_join(view, &found, member)?)
+                }
+                _ => None,
+            };
+            all.push(Open { approvable_groups, ..Open::new(view, found)? });
         }
     }
     all.sort_by_key(|open: &Open| {

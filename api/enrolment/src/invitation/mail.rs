@@ -2,15 +2,16 @@
 
 use std::time::Duration;
 
-use raft_store_core::{Abort, Read as _, Stored, Tx};
+use raft_store_core::{Abort, Read as _, Stored, Tx, View};
 use serde_json::json;
 use woad_identity::domain::{group, user};
 use woad_identity::invitation::{Invitation, Invitations};
 use woad_identity::outbox::OutboxError;
 use woad_identity::realm::Realms;
-use woad_identity::{GroupId, InvitationId, RealmId, UserId};
+use woad_identity::{GroupId, InvitationId, RealmId, UserId, access};
 
-use crate::group_request::called;
+use super::give::groups_to_join;
+use crate::group_request::{called, in_charge};
 use crate::letter::{self, Fresh, Letter, Mailing, To};
 
 /// How long the link lives: over holidays, and with a mail server that is down for days.
@@ -60,22 +61,37 @@ pub(super) fn invite(
     Ok(Ok(tx.get::<Invitations>(&at)?.ok_or_else(|| Abort::corrupt("invitation"))?))
 }
 
-/// Tells whoever invited that a member with another address wants to use the invitation. Without a mail it goes on: they see it
-/// on the page of requests.
-pub(super) fn tell_inviter(
+/// A user who can approve a member's use of an invitation: the inviter, else a manager of a group above, else an administrator.
+/// `None` for an operator's invitation.
+fn approver(view: &View<'_>, realm: &RealmId, invitation: &Invitation, claimant: UserId) -> Result<Option<To>, Abort> {
+    let Some(inviter) = invitation.inviter()? else { return Ok(None) };
+    let mut candidates = Vec::from_iter(user::get(view, realm, inviter)?);
+    let groups = invitation.groups()?.first().map(|id| group::chain(view, realm, *id)).transpose()?.flatten();
+    for group in groups.unwrap_or_default() {
+        candidates.extend(in_charge(view, realm, group.key.1)?);
+    }
+    candidates.extend(user::active_administrators(view, realm)?);
+    for candidate in candidates {
+        if let Some(to) = To::person(&candidate.row)
+            && access::can_invite(view, realm, candidate.key.1, invitation, Some(claimant))?
+        {
+            return Ok(Some(to));
+        }
+    }
+    Ok(None)
+}
+
+/// Asks the [`approver`] whether a member may use an invitation.
+pub(super) fn request_approval(
     tx: &mut Tx<'_>,
     realm: &Stored<Realms>,
     invitation: &Stored<Invitations>,
     claimant: UserId,
     random: [u8; 10],
 ) -> Result<(), Abort> {
-    let inviter = match invitation.row.inviter()? {
-        Some(person) => user::get(tx, &realm.key, person)?.and_then(|person| To::person(&person.row)),
-        None => None,
-    };
     // An operator's invitation is the affair of those who get the realm's mails about requests.
     let office = || To { address: realm.row.requests_mail.clone(), ..To::default() };
-    let to = inviter.unwrap_or_else(office);
+    let to = approver(tx.unguarded(), &realm.key, &invitation.row, claimant)?.unwrap_or_else(office);
     let Some(person) = user::get(tx, &realm.key, claimant)?.filter(|_| !to.address.is_empty()) else { return Ok(()) };
     let mailing = Mailing {
         letter: Letter::InvitationClaimed,
@@ -84,7 +100,7 @@ pub(super) fn tell_inviter(
             "invited": invitation.row.email,
             "person": called(&person.row),
             "address": person.row.primary_email().map(|email| email.value.clone()),
-            "groups": names(tx, &realm.key, &invitation.row.groups()?)?,
+            "groups": groups_to_join(tx, invitation, claimant)?,
             "link": letter::address(&realm.row, "/requests/invitations"),
         }),
         topic: &format!("invitation claimed {}", invitation.key.1),

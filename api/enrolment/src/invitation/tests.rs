@@ -228,6 +228,12 @@ fn the_manager_of_a_subgroup_cannot_invite_a_member_into_its_parent() {
     scene.set(SettingsPatch { registration_groups: Some("cms/prod".into()), ..SettingsPatch::default() });
     let (stored, fresh) = scene.invite(&scene.by(PETRA), "mira@example.org", &[PROD]).unwrap().unwrap();
     assert_eq!(scene.accept(&fresh, MIRA), Ok(Accepted::Asked));
+    assert_eq!(scene.sent(), ["mira@example.org invitation", "max@example.org invitation-claimed"]);
+    for (by, expected) in [(PETRA, None), (MAX, Some("cms cms/prod"))] {
+        let (realm, caller) = (scene.realm_row(), scene.by(by));
+        let open = scene.memory.look(|view| list(view, &realm, &caller)).unwrap().remove(0);
+        assert_eq!(open.approvable_groups.map(|groups| groups.join(" ")).as_deref(), expected);
+    }
     let approve = |by| {
         let (realm, random, caller) = (scene.realm_row(), scene.random(), scene.by(by));
         scene.memory.run(|tx| allow(tx, &realm, stored.key.1, random, &caller))

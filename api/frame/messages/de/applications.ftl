@@ -230,3 +230,8 @@ applications-saml-attributes = Attribute
 applications-saml-attributes-hint = Eines je Zeile, mit seinem Claim, etwa memberOf=groups. Leer: uid, mail, displayName, givenName, sn und isMemberOf.
 applications-saml-encrypt = Assertions verschlüsseln
 applications-saml-encrypt-hint = Dann kann nur die Anwendung sie lesen, nicht der Browser, der sie überbringt.
+application-page-owner-blocked = Diese Person erhält keine Tokens. Daher fehlen der Anwendung die Scopes, die ihre Verantwortlichen gewählt haben.
+applications-owner-scope = Durch die Verantwortlichen begrenzte Scopes
+applications-owner-scope-hint = Durch Leerzeichen getrennt. Für sich selbst erhält sie diese nur, solange alle Verantwortlichen aktiv sind und sie haben dürfen.
+applications-locked-fields = Felder, die die Verantwortlichen nicht ändern können
+applications-locked-fields-hint = Eines je Zeile. Entfernen Sie eine Zeile, um das Feld freizugeben.

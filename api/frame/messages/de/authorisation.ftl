@@ -210,3 +210,5 @@ weak-unresolved-reference = Der Verweis gilt einer Gruppe, Rolle, Anwendung oder
 weak-unresolved-reference-cure = Korrigieren oder entfernen Sie den Verweis.
 weak-ineffective-policy = Eine Richtlinie nennt einen unbekannten Benutzer oder liest Daten, die nicht verfügbar sind.
 weak-ineffective-policy-cure = Korrigieren Sie die Richtlinie. Ein solches Verbot bleibt wirkungslos.
+weak-unverified-sector = Sie erhält die paarweisen Kennungen eines Hosts, den sie vielleicht nicht kontrolliert.
+weak-unverified-sector-cure = Falls die Verantwortlichen diesen Host nicht betreiben, entfernen Sie die anderen URIs und die Grants ohne Redirect-URI.

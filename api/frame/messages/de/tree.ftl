@@ -219,3 +219,5 @@ referrer-assignment = Zuweisung der Rolle { $name }
 group-name-locked = Eine virtuelle Organisation oder eine Identitätsquelle findet diese Gruppe über ihren Namen. Sie lässt sich daher weder umbenennen noch verschieben.
 group-name-not-migrated = Diese Gruppe lässt sich umbenennen oder verschieben, sobald die Aktualisierung abgeschlossen ist.
 group-name-reserved = Eine Einstellung oder Richtlinie verweist auf eine fehlende Gruppe dieses Namens. Wählen Sie einen anderen Namen oder fragen Sie die Administration.
+group-name-in-policy = Die Richtlinie einer Anwendung nennt diese Gruppe oder eine Untergruppe. Bitten Sie die Administration, sie umzubenennen oder zu verschieben.
+group-name-is-id = Dieser Name ist die ID einer anderen Gruppe. Wählen Sie einen anderen Namen.

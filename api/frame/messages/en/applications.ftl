@@ -230,3 +230,8 @@ applications-saml-attributes = Attributes
 applications-saml-attributes-hint = One a line, with its claim, such as memberOf=groups. Empty: uid, mail, displayName, givenName, sn and isMemberOf.
 applications-saml-encrypt = Encrypt assertions
 applications-saml-encrypt-hint = Then only the application can read them, not the browser that carries them.
+application-page-owner-blocked = This owner can’t get tokens, so the client doesn’t get the scopes that its owners chose.
+applications-owner-scope = Scopes limited by its owners
+applications-owner-scope-hint = Separated by spaces. It gets these for itself only while every owner is active and may have them.
+applications-locked-fields = Fields that its owners can’t change
+applications-locked-fields-hint = One per line. Remove a line to unlock that field.

@@ -210,3 +210,5 @@ weak-unresolved-reference = It refers to a group, role, application or identity 
 weak-unresolved-reference-cure = Correct or remove the reference.
 weak-ineffective-policy = A policy names an unknown user, or reads data that is not available.
 weak-ineffective-policy-cure = Correct the policy. A ban of this kind denies nothing.
+weak-unverified-sector = It gets the pairwise subjects of a host that it may not control.
+weak-unverified-sector-cure = Unless its owners run that host, remove its other URIs and the grants that use no redirect URI.

@@ -219,3 +219,5 @@ referrer-assignment = assignment of role { $name }
 group-name-locked = A virtual organisation or an identity source finds this group by its name, so it cannot be renamed or moved.
 group-name-not-migrated = This group can be renamed or moved once the operators have finished the upgrade.
 group-name-reserved = A setting or policy refers to a missing group of this name. Choose another name, or ask an administrator.
+group-name-in-policy = An application’s policy names this group or a subgroup. Ask an administrator to rename or move it.
+group-name-is-id = This name is the ID of another group. Choose another name.

@@ -237,3 +237,8 @@ applications-saml-attributes = Attributs
 applications-saml-attributes-hint = Un par ligne, avec son claim, par exemple memberOf=groups. Vide : uid, mail, displayName, givenName, sn et isMemberOf.
 applications-saml-encrypt = Chiffrer les assertions
 applications-saml-encrypt-hint = Seule l’application peut alors les lire, pas le navigateur qui les transporte.
+application-page-owner-blocked = Cette personne ne peut pas obtenir de jetons. L’application ne reçoit donc pas les scopes choisis par ses responsables.
+applications-owner-scope = Scopes limités par ses responsables
+applications-owner-scope-hint = Séparés par des espaces. Elle ne les reçoit pour elle-même que si chaque responsable est actif et y a droit.
+applications-locked-fields = Champs que ses responsables ne peuvent pas modifier
+applications-locked-fields-hint = Un par ligne. Supprimez une ligne pour déverrouiller ce champ.

@@ -210,3 +210,5 @@ weak-unresolved-reference = La référence vise un groupe, un rôle, une applica
 weak-unresolved-reference-cure = Corrigez ou supprimez la référence.
 weak-ineffective-policy = Une politique cite un utilisateur inconnu ou lit des données indisponibles.
 weak-ineffective-policy-cure = Corrigez la politique. Une telle interdiction reste sans effet.
+weak-unverified-sector = Elle reçoit les identifiants par paire d’un hôte qu’elle ne contrôle peut-être pas.
+weak-unverified-sector-cure = Si ses responsables n’exploitent pas cet hôte, retirez ses autres URI et les flux sans URI de redirection.

@@ -219,3 +219,5 @@ referrer-assignment = attribution du rôle { $name }
 group-name-locked = Une organisation virtuelle ou une source d’identités trouve ce groupe par son nom. Il ne peut être ni renommé ni déplacé.
 group-name-not-migrated = Ce groupe pourra être renommé ou déplacé une fois la mise à niveau terminée.
 group-name-reserved = Un paramètre ou une politique fait référence à un groupe manquant de ce nom. Choisissez un autre nom ou contactez un administrateur.
+group-name-in-policy = La politique d’une application nomme ce groupe ou un sous-groupe. Demandez à un administrateur de le renommer ou de le déplacer.
+group-name-is-id = Ce nom est l’identifiant d’un autre groupe. Choisissez un autre nom.

@@ -237,3 +237,8 @@ applications-saml-attributes = Attributi
 applications-saml-attributes-hint = Uno per riga, con il suo claim, ad esempio memberOf=groups. Vuoto: uid, mail, displayName, givenName, sn e isMemberOf.
 applications-saml-encrypt = Cifra le asserzioni
 applications-saml-encrypt-hint = Così può leggerle solo l’applicazione, non il browser che le trasporta.
+application-page-owner-blocked = Questa persona non può ottenere token, quindi l’applicazione non riceve gli scope scelti dai responsabili.
+applications-owner-scope = Scope limitati dai responsabili
+applications-owner-scope-hint = Separati da spazi. Li riceve per sé solo finché ogni responsabile è attivo e può averli.
+applications-locked-fields = Campi che i responsabili non possono modificare
+applications-locked-fields-hint = Uno per riga. Togliendo una riga si sblocca quel campo.

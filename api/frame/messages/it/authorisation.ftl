@@ -210,3 +210,5 @@ weak-unresolved-reference = Fa riferimento a un gruppo, un ruolo, un’applicazi
 weak-unresolved-reference-cure = Occorre correggere o rimuovere il riferimento.
 weak-ineffective-policy = Un criterio cita un utente sconosciuto o legge dati non disponibili.
 weak-ineffective-policy-cure = Occorre correggere il criterio. Un divieto di questo tipo non ha effetto.
+weak-unverified-sector = Riceve gli identificativi a coppie di un host che potrebbe non controllare.
+weak-unverified-sector-cure = Se i responsabili non gestiscono quell’host, occorre togliere gli altri URI e i flussi senza URI di reindirizzamento.

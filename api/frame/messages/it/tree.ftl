@@ -219,3 +219,5 @@ referrer-assignment = assegnazione del ruolo { $name }
 group-name-locked = Un’organizzazione virtuale o una fonte di identità trova questo gruppo per nome. Non può essere rinominato né spostato.
 group-name-not-migrated = Il gruppo potrà essere rinominato o spostato al termine dell’aggiornamento.
 group-name-reserved = Un’impostazione o un criterio fa riferimento a un gruppo mancante con questo nome. Occorre un altro nome o un amministratore.
+group-name-in-policy = Il criterio di un’applicazione nomina questo gruppo o un sottogruppo. Solo un amministratore può rinominarlo o spostarlo.
+group-name-is-id = Questo nome è l’ID di un altro gruppo. Occorre un altro nome.

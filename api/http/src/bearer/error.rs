@@ -48,7 +48,9 @@ pub enum BearerError {
         needed: &'static str,
     },
     /// The token is valid, but whom or what the request is about has more rights than the token's person or client.
-    #[error("Whom or what this is about has more rights than the caller: an administrator has to do it")]
+    #[error(
+        "The target has more rights than the caller, or the change would extend the caller's own role: ask an administrator"
+    )]
     Outranked,
     /// An MFA rule covers the user, who signed in with a single factor (RFC 9470 §3).
     #[error("This permission needs a sign-in with a second factor: sign in again with a browser or the device flow")]

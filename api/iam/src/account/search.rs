@@ -23,12 +23,14 @@ async fn search_people(call: Call) -> Result<Json<ListOf<PersonObject>>, IamErro
         "creation" => SearchOrder::Created,
         _ => SearchOrder::Name,
     };
-    let search =
-        Search { text: call.text("filter").unwrap_or_default(), by, descending: named("sortDirection") == "desc" };
+    let (text, descending) = (call.text("filter").unwrap_or_default(), named("sortDirection") == "desc");
     let found = call.found(
         Right::FindPeople,
         page,
-        |_, lists| Ok(lists.search_people(&search, page.places())),
+        |seen, lists| {
+            Ok(lists
+                .search_people(&Search { text, by, descending, summary_only: seen.is_summary_only() }, page.places()))
+        },
         |seen, shown, id| seen.user(UserId(id))?.map(|person| shown.found_person(&person)).transpose(),
     );
     found.await.map(Json)

@@ -7,7 +7,7 @@ use super::Caller;
 use crate::app_role::{Assignment, Assignments, Catalogue, Definition, RoleCatalogues, RoleName};
 use crate::authorize::Evaluation;
 use crate::authorize::testing::{ANNA, Flow, WEB, claims};
-use crate::client::{self, ClientPatch, Clients};
+use crate::client::{self, ClientPatch, ClientSecret, Clients, SecretEnds};
 use crate::consent::Remember;
 use crate::role::{self, Holder, Role};
 use crate::testing::{id, root, vo};
@@ -59,15 +59,22 @@ fn roles_go_only_to_allowed_clients_and_a_new_client_with_the_same_id_has_none()
 }
 
 #[test]
-fn a_client_administrator_can_only_shorten_the_list() {
+fn a_client_administrator_neither_grants_role_audiences_nor_controls_a_client_that_has_some() {
     let flow = flow();
     flow.world
         .decided(|tx| role::grant(tx, &vo(), Role::ClientAdministrator, Holder::Person(ANNA), None, &root()))
         .unwrap();
     let anna = Caller::session(&flow.world.store.look(|view| Ok(flow.live(view))).unwrap().unwrap(), None, "r");
-    assert_eq!(allow(&flow, &["wiki"], &anna), Err(StoreError::Denied(Denied::Needs("iam:admin.write"))));
-    assert_eq!(allow(&flow, &["wiki", "other"], &root()), Ok(true));
-    assert_eq!(allow(&flow, &["wiki"], &anna), Ok(true));
+    let (secret, outranked) = (ClientSecret::from_random(&[9; 64]), Err(StoreError::Denied(Denied::Outranked)));
+    let rotate_secret = || {
+        let rotated =
+            flow.world.store.run(|tx| client::rotate_secret(tx, &vo(), &id("web"), &secret, SecretEnds::Secret, &anna));
+        rotated.map(|result| result.is_ok())
+    };
+    assert_eq!(rotate_secret(), Ok(true));
+    assert_eq!(allow(&flow, &["wiki"], &anna), outranked);
+    assert_eq!(allow(&flow, &["wiki"], &root()), Ok(true));
+    assert_eq!(rotate_secret(), outranked);
 }
 
 #[test]
@@ -107,6 +114,8 @@ fn consent_is_remembered_for_the_audiences_that_it_showed() {
         assert_eq!(flow.error(&format!("{request}&prompt=none")), "consent_required");
         flow.approve(&request, Some(("openid profile offline_access", Remember::UntilRevoked))).unwrap();
     }
+    let accesses = flow.world.store.look(|view| crate::consent::accesses(view, &vo(), ANNA)).unwrap();
+    assert_eq!(accesses.clients[0].audiences, ["storage", "wiki"]);
     for audiences in ["", "&audience=wiki+storage"] {
         assert!(matches!(flow.follow(&format!("{WEB}{audiences}")), Evaluation::Grant(_)));
     }

@@ -53,6 +53,12 @@ pub(crate) fn check_sector(old: Option<&Client>, new: &Client) -> Result<(), Inv
     Ok(())
 }
 
+/// Whether a registered client can receive pairwise subjects without controlling the host of its sector, as release 0.3 allowed.
+#[must_use]
+pub fn has_unverified_sector(client: &Client) -> bool {
+    client.dynamically_registered && check_sector(None, client).is_err()
+}
+
 /// Whether both authenticate in the same way, by the same secrets and keys. A public client is known by its redirect URIs.
 fn has_same_credentials(one: &Client, other: &Client) -> Result<bool, Abort> {
     let is_public = other.auth_method()? == AuthMethod::None;
@@ -74,7 +80,7 @@ pub(crate) fn check_privileged_update(
     if !is_privileged_client(old)? {
         return Ok(Ok(()));
     }
-    let why = "a registration access token cannot change this for a client with an administrative scope: sign in as its owner";
+    let why = "a registration access token cannot change this for a privileged client: sign in as its owner";
     match (caller, has_same_credentials(old, new)?) {
         (None, false) => Ok(Err(InvalidClient { field: "token_endpoint_auth_method", why })),
         (None, true) if old.redirect_uris != new.redirect_uris => {
@@ -87,4 +93,22 @@ pub(crate) fn check_privileged_update(
         (Some(caller), false) => may(read, realm, caller, Right::ProveForClients).map(|_| Ok(())),
         (Some(caller), true) => require_strength(read, realm, caller).map(Ok),
     }
+}
+
+/// Whether a caller who controls a client may delete it. `caller` is as in [`check_privileged_update`].
+pub(crate) fn can_delete_own_client(
+    read: &impl Read,
+    realm: &RealmId,
+    caller: Option<&Caller>,
+    client: &Client,
+) -> Result<bool, Abort> {
+    if !is_privileged_client(client)? {
+        return Ok(true);
+    }
+    caller.map_or(Ok(false), |caller| require_strength(read, realm, caller).map(|()| true))
+}
+
+/// Whether users can make themselves owners of a client, by its registration access token or by being the first to consent.
+pub(crate) fn can_claim_client(client: &Client) -> Result<bool, Abort> {
+    Ok(!is_privileged_client(client)?)
 }

@@ -13,8 +13,7 @@ use crate::ids::{ClientId, RealmId};
 use crate::policy::Rule;
 use crate::token::VerifiedToken;
 
-/// Checks the abilities that a client gains. Only an administrator adds the password grant, whose clients see passwords, or
-/// allows a client the roles of another.
+/// Checks the abilities that a client gains. Only an administrator adds the password grant, whose clients see passwords.
 pub(crate) fn may_extend_client(
     read: &impl Read,
     realm: &RealmId,
@@ -23,8 +22,7 @@ pub(crate) fn may_extend_client(
     new: &Client,
 ) -> Result<(), Abort> {
     let gains_passwords = new.may_use(GrantType::Password) && !old.is_some_and(|old| old.may_use(GrantType::Password));
-    let gains_roles = new.role_audiences.iter().any(|audience| !old.is_some_and(|old| old.has_role_audience(audience)));
-    if gains_passwords || gains_roles {
+    if gains_passwords {
         may(read, realm, caller, Right::Administer)?;
     }
     Ok(())

@@ -1,6 +1,6 @@
 //! Permissions for registration requests and invitations.
 
-use raft_store_core::{Abort, Read, Tx};
+use raft_store_core::{Abort, Read};
 
 use super::caller::Caller;
 use super::right::Right;
@@ -76,13 +76,40 @@ pub fn can_label_new_user(read: &impl Read, realm: &RealmId, caller: &Caller) ->
 /// # Errors
 /// When storage fails.
 pub fn is_invitation_authorized(
-    tx: &Tx<'_>,
+    read: &impl Read,
     realm: &RealmId,
     invitation: &Invitation,
     member: Option<UserId>,
 ) -> Result<bool, Abort> {
-    let Some(inviter) = invitation.inviter()? else { return Ok(true) };
-    let (inviter, groups) = (Caller::inviter(realm, inviter), invitation.groups()?);
-    Ok(can_admit(tx, realm, &groups, &inviter)?
-        && is_allowed(member.map_or(Ok(()), |member| group::may_add_member(tx, realm, member, &groups, &inviter)))?)
+    invitation.inviter()?.map_or(Ok(true), |inviter| can_invite(read, realm, inviter, invitation, member))
+}
+
+/// [`is_invitation_authorized`] if this user were the inviter.
+///
+/// # Errors
+/// When storage fails.
+pub fn can_invite(
+    read: &impl Read,
+    realm: &RealmId,
+    inviter: UserId,
+    invitation: &Invitation,
+    member: Option<UserId>,
+) -> Result<bool, Abort> {
+    let inviter = Caller::inviter(realm, inviter);
+    Ok(can_admit(read, realm, &invitation.groups()?, &inviter)?
+        && member.map_or(Ok(true), |member| can_add_invitee(read, realm, invitation, member, &inviter))?)
+}
+
+/// Whether the caller may add an existing member to the groups of an invitation, and to their parents.
+///
+/// # Errors
+/// When storage fails.
+pub fn can_add_invitee(
+    read: &impl Read,
+    realm: &RealmId,
+    invitation: &Invitation,
+    member: UserId,
+    caller: &Caller,
+) -> Result<bool, Abort> {
+    is_allowed(group::may_add_member(read, realm, member, &invitation.groups()?, caller))
 }

@@ -13,6 +13,7 @@ use crate::step::Step;
 use crate::testing::{START, id, root, vo};
 use crate::token::scene::Scene;
 use crate::user::{self, Authority, Provenance, UserPatch};
+use crate::user::{Address, Label, Users};
 
 const TOMORROW: u64 = START.0 + 86_400_000;
 
@@ -114,12 +115,19 @@ fn only_an_administrator_adds_the_password_grant() {
 #[test]
 fn a_group_manager_sees_only_a_summary_of_other_users() {
     let scene = scene();
+    scene.commit(|tx| {
+        let mut ben = crate::user::get(tx, &vo(), BEN).unwrap().unwrap();
+        ben.row.addresses.push(Address { locality: "Geneva".into(), ..Address::default() });
+        ben.row.labels.push(Label { name: "contract".into(), ..Label::default() });
+        tx.put::<Users>(ben.key, ben.row).unwrap().unwrap();
+    });
     let record = |reader, right, user| {
         let caller = signed_in(&scene, reader);
         scene.store.look(|view| see(view, &vo(), &caller, right)?.user(user)).unwrap().unwrap().row
     };
     for right in [Right::ReadPerson(BEN), Right::ReadAccount(BEN), Right::FindPeople, Right::ReadGroup(OURS)] {
         let ben = record(MAX, right, BEN);
+        assert!(ben.addresses.is_empty() && ben.labels.is_empty(), "{right:?}");
         assert_eq!((ben.user_name.as_str(), ben.emails.len()), ("ben", 1));
         assert_eq!((ben.attributes.len(), ben.assurance.len(), ben.locale.as_str()), (0, 0, ""), "{right:?}");
         assert_eq!([record(MAX, right, MAX), record(PIA, right, BEN)].map(|user| user.attributes.len()), [1, 1]);

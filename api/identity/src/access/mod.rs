@@ -60,10 +60,16 @@ use serde_json::Value;
 
 pub(crate) use audience::{may_carry_roles, requires_second_factor, roles_require_second_factor};
 pub use caller::{Caller, Who};
-pub(crate) use client_owners::{check_owner_update, check_privileged_update, check_sector, sector_host};
+pub use client_owners::has_unverified_sector;
+pub(crate) use client_owners::{
+    can_claim_client, can_delete_own_client, check_owner_update, check_privileged_update, check_sector, sector_host,
+};
 pub use clients::can_request_decisions;
 pub(crate) use clients::{may_delete_dependants_of, may_extend_client};
-pub use enrolment::{can_admit, can_label_new_user, is_invitation_authorized, joining_grants_roles, may_admit};
+pub use enrolment::{
+    can_add_invitee, can_admit, can_invite, can_label_new_user, is_invitation_authorized, joining_grants_roles,
+    may_admit,
+};
 pub use governance::{can_approve, can_confirm_access, can_skip_approval};
 pub use leaving::first_mandatory_group;
 pub use own_roles::extends_own_role;
@@ -73,7 +79,7 @@ pub use privileges::is_privileged_user;
 pub(crate) use privileges::{is_privileged_client, privileges};
 pub use rank::manages_client;
 pub(crate) use rank::{Whose, at_least, may_manage, may_rename_group};
-pub(crate) use references::{can_delete_referenced_group, can_resolve_references};
+pub(crate) use references::{can_delete_referenced_group, can_rename_policy_group, can_resolve_references};
 pub use right::Right;
 pub use seen::Seen;
 pub use several::which;

@@ -18,7 +18,7 @@ pub(crate) fn privileges(read: &impl Read, user: &Stored<Users>) -> Result<Vec<R
     roles.extend(app_role::held::has_approved(read, realm, id)?.then_some(Role::Administrator));
     for owned in registration::clients_of(read, realm, id)? {
         if let Some(client) = client::get(read, realm, &owned)? {
-            roles.extend(Role::of_client_with_all(&client.row.scopes()?));
+            roles.extend(client_privileges(&client.row)?);
         }
     }
     Ok(roles)
@@ -32,7 +32,14 @@ pub fn is_privileged_user(read: &impl Read, user: &Stored<Users>) -> Result<bool
     Ok(!privileges(read, user)?.is_empty())
 }
 
-/// Whether a client holds a scope for Woad's own APIs.
+/// The administrative roles that are equivalent to controlling a client.
+pub(super) fn client_privileges(client: &Client) -> Result<Vec<Role>, Abort> {
+    // Only an administrator grants application roles, with which such a client acts at other clients.
+    let for_role_audiences = (!client.role_audiences.is_empty()).then_some(Role::Administrator);
+    Ok(Role::of_client_with_all(&client.scopes()?).chain(for_role_audiences).collect())
+}
+
+/// Whether a client holds a scope for Woad's own APIs, or has a list of role audiences.
 pub(crate) fn is_privileged_client(client: &Client) -> Result<bool, Abort> {
-    Ok(Role::of_client_with_all(&client.scopes()?).next().is_some())
+    Ok(!client_privileges(client)?.is_empty())
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use raft_store_core::{Abort, Denied, Read};
 
 use super::caller::Caller;
-use super::privileges::privileges;
+use super::privileges::{client_privileges, privileges};
 use super::right::Right;
 use super::standing::Standing;
 use super::{Allowed, may};
@@ -126,9 +126,10 @@ impl Whose<'_> {
             Self::Groups(groups) if role::are_given_to(read, realm, groups)? => Ok(vec![Role::Administrator]),
             Self::Groups(_) => Ok(Vec::new()),
             Self::Client(client) => {
-                // Nobody is asked before it learns of them, administrators included.
-                let vouched = client.approved_for_everybody.then_some(Role::Administrator);
-                Ok(Role::of_client_with_all(&client.scopes()?).chain(vouched).collect())
+                let mut roles = client_privileges(client)?;
+                // It needs no consent, not even an administrator's. That is no privilege of its owners, whose changes end it.
+                roles.extend(client.approved_for_everybody.then_some(Role::Administrator));
+                Ok(roles)
             }
         }
     }

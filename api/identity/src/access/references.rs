@@ -13,7 +13,22 @@ pub(crate) fn can_resolve_references(read: &impl Read, realm: &RealmId, caller: 
     Ok(which(read, realm, caller, &[Right::Administer])? == [true])
 }
 
+/// Whether the caller may rename or move a group that a Cedar policy names. An application that passes the old name in its
+/// requests no longer matches the policy, which lifts a `forbid`.
+pub(crate) fn can_rename_policy_group(
+    read: &impl Read,
+    realm: &RealmId,
+    caller: &Caller,
+    group: &Group,
+) -> Result<bool, Abort> {
+    Ok(is_own_source(caller, group) || can_resolve_references(read, realm, caller)?)
+}
+
 /// Whether the caller may delete a group that is in use. Its own identity source may: the members must lose their access.
 pub(crate) fn can_delete_referenced_group(caller: &Caller, group: &Group) -> bool {
+    is_own_source(caller, group)
+}
+
+fn is_own_source(caller: &Caller, group: &Group) -> bool {
     caller.manager().is_some_and(|source| source.as_str() == group.manager)
 }

@@ -22,7 +22,7 @@ use crate::session::{self, Sessions};
 use crate::token::GrantId;
 use crate::user::{self, CertificateIdentity, DistinguishedName, Provenance, Users};
 use crate::voms::{self, Fqan, GroupExplained, Members, NoMembers, Vos};
-use crate::{exchange, password, signin};
+use crate::{exchange, password, signin, token};
 
 /// Read access to a realm at one state. Comes only from [`super::see`] and [`super::Allowed`].
 #[derive(Debug)]
@@ -56,6 +56,12 @@ impl<'a, R> Seen<'a, R> {
     /// Limits the records of all other users to their summary.
     pub(super) const fn for_group_manager(self, group_manager: Option<UserId>) -> Self {
         Self { group_manager, ..self }
+    }
+
+    /// Whether the caller sees only a summary of other users. A search must then not match the other fields.
+    #[must_use]
+    pub const fn is_summary_only(self) -> bool {
+        self.group_manager.is_some()
     }
 
     fn within(self, people: impl IntoIterator<Item = Stored<Users>>) -> impl Iterator<Item = Stored<Users>> {
@@ -202,6 +208,11 @@ impl<R: Read> Seen<'_, R> {
     /// begun.
     pub fn memberships_of(self, user: UserId) -> Result<Vec<Stored<Memberships>>, Abort> {
         self.seen_of(group::memberships_of(self.read, self.realm, user)?, |one| (user, one.key.2))
+    }
+
+    /// The owners whose status keeps a client from getting the scopes that its owners chose.
+    pub fn blocked_owners(self, client: &Stored<Clients>) -> Result<Vec<UserId>, Abort> {
+        token::blocked_owners(self.read, client)
     }
 
     /// Everything in the realm's configuration that refers to a target.

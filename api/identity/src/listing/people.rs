@@ -25,6 +25,8 @@ pub struct Query {
     pub words: Vec<String>,
     /// Whether they may stand in the subject of a certificate as well.
     pub certificates: bool,
+    /// Whether secondary email addresses and certificates are hidden from the caller, and so are not searched.
+    pub summary_only: bool,
     /// Whether they are active, or suspended; `None`: no matter.
     pub active: Option<bool>,
     /// An authority that they have.
@@ -48,6 +50,7 @@ impl Default for Query {
         Self {
             words: Vec::new(),
             certificates: false,
+            summary_only: false,
             active: None,
             authority: None,
             among: None,
@@ -95,9 +98,13 @@ impl Query {
             Field::Email,
             Field::CertificateSubject,
         ];
-        let searched = SEARCHED.iter().filter(|field| self.certificates || **field != Field::CertificateSubject);
+        let searched_values = |field: &Field| match field {
+            Field::CertificateSubject if self.summary_only || !self.certificates => 0,
+            Field::Email if self.summary_only => 1,
+            _ => usize::MAX,
+        };
         let found = |word: &String| {
-            let mut values = searched.clone().flat_map(|field| fields.all(*field));
+            let mut values = SEARCHED.iter().flat_map(|field| fields.all(*field).take(searched_values(field)));
             values.any(|value| String::from_utf8_lossy(value).contains(word.as_str()))
         };
         let ends = |within: &Range<u64>| {
@@ -186,8 +193,9 @@ impl Query {
         if let Some(ids) = self.among.clone().or_else(|| self.neighbours(people, most)) {
             return Some(people.those(ids.iter().filter(|id| people.get(id).is_some_and(holds))));
         }
-        let Self { certificates, active, authority, ends, .. } = self;
-        let name = format!("listed {certificates} {active:?} {authority:?} {ends:?} {}", self.words.join("\0"));
+        let Self { certificates, summary_only, active, authority, ends, .. } = self;
+        let name =
+            format!("listed {certificates} {summary_only} {active:?} {authority:?} {ends:?} {}", self.words.join("\0"));
         people.select_few(name.as_bytes(), &self.question(&holds), most)
     }
 

@@ -45,6 +45,8 @@ pub struct Search<'a> {
     pub by: SearchOrder,
     /// Whether that order is reversed.
     pub descending: bool,
+    /// Whether secondary email addresses and certificates are hidden from the caller, and so are not searched.
+    pub summary_only: bool,
 }
 
 impl SearchOrder {
@@ -56,6 +58,14 @@ impl SearchOrder {
             Self::Created => &[Field::Created],
         }
     }
+}
+
+/// The fields that are searched besides a user's names.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum SearchedFields {
+    PrimaryEmail,
+    Emails,
+    EmailsAndCertificates,
 }
 
 /// Text that is looked for in people.
@@ -74,14 +84,15 @@ impl Text {
         self.finder.find(value).is_some()
     }
 
-    /// Whether "given family", user name, an address or (`certificates`) a certificate's subject holds it.
-    fn is_of(&self, row: Fields<'_>, certificates: bool) -> bool {
+    /// Whether "given family", user name or another searched field holds it.
+    fn is_of(&self, row: Fields<'_>, searched: SearchedFields) -> bool {
         let (mut given, mut family) = (&[][..], &[][..]);
         for (field, value) in row.each() {
             match field {
                 Field::FamilyName => family = value,
                 Field::GivenName => given = value,
-                Field::CertificateSubject if !certificates => continue,
+                Field::CertificateSubject if searched != SearchedFields::EmailsAndCertificates => continue,
+                Field::Email if searched == SearchedFields::PrimaryEmail && row.first(field) != Some(value) => continue,
                 Field::UserName | Field::Email | Field::CertificateSubject => {}
                 _ => continue,
             }
@@ -102,12 +113,12 @@ impl Text {
     }
 
     /// People whose names or addresses hold it.
-    fn select(&self, people: &List, certificates: bool) -> Selection {
+    fn select(&self, people: &List, searched: SearchedFields) -> Selection {
         if self.folded.is_empty() {
             return people.all();
         }
-        let name = format!("{} {}", if certificates { "person" } else { "name" }, self.folded);
-        let holds = |row: Fields<'_>| self.is_of(row, certificates);
+        let name = format!("{searched:?} {}", self.folded);
+        let holds = |row: Fields<'_>| self.is_of(row, searched);
         people.select(name.as_bytes(), &Question::new(&holds).with_text(self.folded.as_bytes()))
     }
 
@@ -148,7 +159,9 @@ impl OfRealm {
         if text.folded.is_empty() {
             return Found::page(&order, search.descending, places);
         }
-        let mut found = text.select(&self.users, true);
+        let searched =
+            if search.summary_only { SearchedFields::PrimaryEmail } else { SearchedFields::EmailsAndCertificates };
+        let mut found = text.select(&self.users, searched);
         text.add_by_id(&self.users, &mut found);
         Found::page(&order.only(&found), search.descending, places)
     }
@@ -175,7 +188,7 @@ impl OfRealm {
         let (text, mut found) = (Text::of(text), Selection::default());
         for id in ids {
             if let Some((slot, row)) = self.users.slot_and_row(id)
-                && text.is_of(row, false)
+                && text.is_of(row, SearchedFields::Emails)
             {
                 found.set(slot, true);
             }
@@ -187,7 +200,7 @@ impl OfRealm {
     /// Returns them by user name.
     #[must_use]
     pub fn others(&self, ids: &[Id], text: &str, places: Range<usize>) -> Found {
-        let mut found = Text::of(text).select(&self.users, false);
+        let mut found = Text::of(text).select(&self.users, SearchedFields::Emails);
         for slot in ids.iter().filter_map(|id| self.users.slot(id)) {
             found.set(slot, false);
         }

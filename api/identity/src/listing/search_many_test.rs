@@ -96,7 +96,7 @@ fn check(lists: &OfRealm, people: &People, start: usize) -> Result<(), TestCaseE
                 let begins = |id: &Id| UserId(*id).to_string().starts_with(text);
                 let is_found = |id: &Id, user: &User| is_named(user, text) || begins(id);
                 let expected = page(people, is_found, |user| key(by, user), descending, places.clone());
-                let found = lists.search_people(&Search { text, by, descending }, places.clone());
+                let found = lists.search_people(&Search { text, by, descending, summary_only: false }, places.clone());
                 prop_assert_eq!(found, expected, "{:?} {:?} {}", text, by, descending);
             }
         }

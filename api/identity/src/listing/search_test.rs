@@ -112,7 +112,7 @@ fn people_come_in_the_order_that_was_asked_for_a_page_at_a_time() {
         (SearchOrder::Email, [0x3c, 0x1a, 0x2b]),
         (SearchOrder::Created, [0x3c, 0x2b, 0x1a]),
     ] {
-        let search = Search { text: "", by, descending: false };
+        let search = Search { text: "", by, ..Search::default() };
         assert_eq!(numbers(&lists.search_people(&search, ALL)), found, "{by:?}");
         let page = lists.search_people(&search, 1..2);
         assert_eq!((page.total, numbers(&page)), (3, vec![found[1]]), "{by:?}");
@@ -239,7 +239,7 @@ proptest! {
             }
             found.sort();
             let page = found.iter().skip(start).take(20).map(|(_, id)| *id).collect();
-            let search = Search { text: &text, by: SearchOrder::UserName, descending: false };
+            let search = Search { text: &text, by: SearchOrder::UserName, ..Search::default() };
             let expected = Found { total: found.len(), ids: page };
             prop_assert_eq!(lists.search_people(&search, start..start + 20), expected, "{:?}", text);
         }
@@ -264,5 +264,26 @@ proptest! {
         names.sort();
         let ids: Vec<Id> = names.into_iter().map(|(_, id)| id).collect();
         prop_assert_eq!(lists.search_groups("", ALL).ids, ids);
+    }
+}
+
+#[test]
+fn a_search_of_summaries_matches_no_secondary_address_or_certificate() {
+    let mut mira = person("Mira", "Vogt", "mira");
+    mira.emails.push(Email { value: "private@home.example".into(), ..Email::default() });
+    mira.certificates.push(Certificate { subject: "CN=Robot".into(), ..Certificate::default() });
+    let (_, lists) = lists(&[(1, mira)], &[]);
+    for (text, is_hidden) in [("mira@x", false), ("private@", true), ("cn=robot", true)] {
+        for summary_only in [false, true] {
+            let search = Search { text, summary_only, ..Search::default() };
+            let query = people::Query {
+                words: vec![text.into()],
+                certificates: true,
+                summary_only,
+                ..people::Query::default()
+            };
+            let expected = usize::from(!(is_hidden && summary_only));
+            assert_eq!([lists.search_people(&search, ALL).total, query.number(&lists.users)], [expected; 2], "{text}");
+        }
     }
 }

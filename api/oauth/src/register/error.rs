@@ -51,12 +51,13 @@ impl IntoResponse for Refused {
 
 fn of_domain(error: &RegistrationError) -> Response {
     use RegistrationError::{
-        Closed, Grant, Invalid, NotOwner, SignIn, Suspended, TooManyClients, TooManyOwners, TooOften, Unproved,
+        Closed, Grant, Invalid, NotOwner, Privileged, SignIn, Suspended, TooManyClients, TooManyOwners, TooOften,
+        Unproved,
     };
     let code = match error {
         SignIn => Code::Unauthorized,
         Unproved => return BearerError::Invalid.respond(Shape::OAuth),
-        Closed | NotOwner | Suspended | TooManyClients | TooManyOwners => Code::AccessDenied,
+        Closed | NotOwner | Privileged | Suspended | TooManyClients | TooManyOwners => Code::AccessDenied,
         TooOften { seconds } => {
             let error = OAuthError::new(Code::TemporarilyUnavailable, error.to_string());
             return error.with_status(http::StatusCode::TOO_MANY_REQUESTS).with_retry_after(*seconds).into_response();

@@ -59,20 +59,23 @@ struct InvitationLine {
     claim: Option<Claim>,
 }
 
-/// A member with another address wants to use an invitation.
+/// A member waits for approval to use an invitation.
 struct Claim {
     name: String,
     address: String,
     words: Safe<String>,
+    /// The groups that they would join; `None` if the visitor cannot approve.
+    approvable_groups: Option<Vec<String>>,
 }
 
 impl InvitationLine {
     fn of(lang: Lang, open: Open) -> Self {
-        let Open { invitation, groups, inviter, claimant, mail } = open;
+        let Open { invitation, groups, inviter, claimant, approvable_groups, mail } = open;
         let claim = claimant.map(|row| Claim {
             name: called(&row),
             address: row.primary_email().map(|email| email.value.clone()).unwrap_or_default(),
             words: around(lang, "invite-claim", "address", &invitation.row.email),
+            approvable_groups,
         });
         Self {
             id: invitation.key.1.to_string(),

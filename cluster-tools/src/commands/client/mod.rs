@@ -152,7 +152,7 @@ const FIRST: [(&str, &str); 18] = [
     ("contacts", "contacts"),
 ];
 /// What is shown after them.
-const LAST: [(&str, &str); 15] = [
+const LAST: [(&str, &str); 16] = [
     ("SAML entity id", "saml_entity_id"),
     ("SAML name id", "saml_name_id"),
     ("SAML attributes", "saml_attributes"),
@@ -164,6 +164,7 @@ const LAST: [(&str, &str); 15] = [
     ("registered itself", "dynamically_registered"),
     ("registered by", "registered_by"),
     ("owners", "owners"),
+    ("blocked owners", "blocked_owners"),
     ("created", "created_at"),
     ("last used", "last_used"),
     ("deleted if unused until", "unused_until_ms"),

@@ -158,6 +158,11 @@ pub fn create(
     {
         return refuse(CreateGroupError::Name(GroupNameError::Reserved));
     }
+    if references::is_other_groups_id(tx, realm, new.id, &row)?
+        || tx.find::<GroupByName>(&(realm.clone(), ROOT, fold::group_name(&new.id.to_string())))?.is_some()
+    {
+        return refuse(CreateGroupError::Name(GroupNameError::SameAsId));
+    }
     // The id was found free above, and the only unique index is the one on names.
     if tx.insert::<Groups>(at.clone(), row.clone())?.is_err() {
         return refuse(CreateGroupError::NameTaken);

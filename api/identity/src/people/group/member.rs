@@ -109,19 +109,19 @@ impl Joining {
     /// Checks that a caller who manages `group` may make the changes.
     fn authorize(
         &self,
-        tx: &Tx<'_>,
+        read: &impl Read,
         realm: &RealmId,
         (user, group): (UserId, GroupId),
         caller: &Caller,
     ) -> Result<(), Abort> {
         // A manager of a subgroup may not add anybody to the groups above it.
         if let Some(topmost) = self.topmost().filter(|topmost| *topmost != group) {
-            access::may(tx, realm, caller, Right::ManageGroup(topmost))?;
+            access::may(read, realm, caller, Right::ManageGroup(topmost))?;
         }
         let groups: Vec<GroupId> = self.changes.iter().map(|(group, _)| *group).chain([group]).collect();
-        access::at_least(tx, realm, caller, Whose::Groups(&groups))?;
-        let own_roles = access::CurrentRoles::of_caller_among(tx, realm, caller, [user])?;
-        own_roles.map_or(Ok(()), |roles| roles.check_memberships(tx, realm, self.ends()))
+        access::at_least(read, realm, caller, Whose::Groups(&groups))?;
+        let own_roles = access::CurrentRoles::of_caller_among(read, realm, caller, [user])?;
+        own_roles.map_or(Ok(()), |roles| roles.check_memberships(read, realm, self.ends()))
     }
 
     /// How many memberships change.
@@ -212,20 +212,20 @@ pub fn add_member(
 /// # Errors
 /// When the caller may not, or storage fails.
 pub fn may_add_member(
-    tx: &Tx<'_>,
+    read: &impl Read,
     realm: &RealmId,
     user: UserId,
     groups: &[GroupId],
     caller: &Caller,
 ) -> Result<(), Abort> {
     for group in groups.iter().copied() {
-        if tx.get::<Memberships>(&(realm.clone(), user, group))?.is_none()
-            && let Some(chain) = chain(tx, realm, group)?
+        if read.get::<Memberships>(&(realm.clone(), user, group))?.is_none()
+            && let Some(chain) = chain(read, realm, group)?
             && let Ok(joining) =
-                joining(tx, realm, user, &chain, Span::ALWAYS, Provenance::Administrator, |_| Ok(false))?
+                joining(read, realm, user, &chain, Span::ALWAYS, Provenance::Administrator, |_| Ok(false))?
         {
-            access::may(tx, realm, caller, Right::ManageGroup(group))?;
-            joining.authorize(tx, realm, (user, group), caller)?;
+            access::may(read, realm, caller, Right::ManageGroup(group))?;
+            joining.authorize(read, realm, (user, group), caller)?;
         }
     }
     Ok(())
@@ -234,7 +234,7 @@ pub fn may_add_member(
 /// The writes that are needed when a user joins the first group of `chain` for `span`. `is_below` says whether another
 /// group of the user is below that one.
 pub(super) fn joining(
-    tx: &Tx<'_>,
+    read: &impl Read,
     realm: &RealmId,
     user: UserId,
     chain: &[Stored<Groups>],
@@ -243,8 +243,8 @@ pub(super) fn joining(
     mut is_below: impl FnMut(GroupId) -> Result<bool, Abort>,
 ) -> Result<Result<Joining, MemberError>, Abort> {
     let theirs: BTreeMap<GroupId, Membership> =
-        memberships_of(tx, realm, user)?.into_iter().map(|stored| (stored.key.2, stored.row)).collect();
-    let now = tx.now();
+        memberships_of(read, realm, user)?.into_iter().map(|stored| (stored.key.2, stored.row)).collect();
+    let now = read.now();
     let new_groups: Vec<GroupId> =
         chain.iter().map(|group| group.key.1).filter(|id| !theirs.contains_key(id)).collect();
     if theirs.len() + new_groups.len() > MAX_MEMBERSHIPS {

@@ -2,7 +2,7 @@
 //! Each can exist without the others: a one-time approval leaves only a family, and an approval stays when the family has
 //! ended.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use raft_store_core::{Abort, Read, Stored};
 
@@ -25,6 +25,8 @@ pub struct Access {
     pub client: Stored<Clients>,
     /// The scopes it may have, the most recently allowed first; at most [`MAX_SCOPES`].
     pub scopes: ScopeList,
+    /// The audiences that the user consented to.
+    pub audiences: Vec<String>,
     /// When the user last allowed it, cluster time in ms.
     pub since_ms: u64,
     /// When it ends by itself, cluster time in ms; `None`: only when the user takes it back.
@@ -54,11 +56,12 @@ struct Parts {
     client: Stored<Clients>,
     approvals: Vec<Part>,
     families: Vec<Part>,
+    audiences: BTreeSet<String>,
 }
 
 impl Parts {
     const fn of(client: Stored<Clients>) -> Self {
-        Self { client, approvals: Vec::new(), families: Vec::new() }
+        Self { client, approvals: Vec::new(), families: Vec::new(), audiences: BTreeSet::new() }
     }
 
     /// Merges all parts; `None`: there are none.
@@ -71,6 +74,7 @@ impl Parts {
         let latest = parts.iter().map(|part| part.until_ms).collect::<Option<Vec<_>>>();
         Some(Access {
             client: self.client,
+            audiences: self.audiences.into_iter().collect(),
             since_ms: parts.first()?.since_ms,
             until_ms: latest.and_then(|all| all.into_iter().max()),
             scopes: scopes.iter().take(MAX_SCOPES).cloned().collect(),
@@ -91,6 +95,7 @@ pub(crate) fn accesses(read: &impl Read, realm: &RealmId, user: UserId) -> Resul
         for approval in consent.row.approvals.iter().filter(|one| counts(one, &parts.client, read.now())) {
             let until_ms = Some(approval.expires_ms).filter(|at| *at != 0);
             parts.approvals.push(Part { scopes: approval.scopes()?, since_ms: approval.given_ms, until_ms });
+            parts.audiences.extend(approval.audiences.iter().cloned());
         }
         if let Some(exchange) = consent.row.exchange.filter(|exchange| read.now().0 < exchange.until_ms)
             && grant::live(read, realm, &exchange.grant(user, &consent.key.2), Way::RefreshToken)?.is_ok()
@@ -104,7 +109,9 @@ pub(crate) fn accesses(read: &impl Read, realm: &RealmId, user: UserId) -> Resul
         let (grant, row) = (family.row.grant()?, &family.row);
         let Ok(live) = grant::live(read, realm, grant, Way::RefreshToken)? else { continue };
         let part = Part { scopes: grant.scopes()?, since_ms: row.created_ms, until_ms: Some(row.expires_ms) };
-        found.entry(grant.client()?).or_insert_with(|| Parts::of(live.client)).families.push(part);
+        let parts = found.entry(grant.client()?).or_insert_with(|| Parts::of(live.client));
+        parts.families.push(part);
+        parts.audiences.extend(grant.audience.iter().cloned());
     }
     let mut clients: Vec<Access> = found.into_values().filter_map(Parts::joined).collect();
     clients.sort_by_key(|access| std::cmp::Reverse(access.since_ms));

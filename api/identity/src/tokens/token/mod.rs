@@ -66,6 +66,7 @@ pub use issue::{PreparedToken, issue};
 pub use jti::{GrantId, Jti};
 pub use judge::{DroppedBecause, GivenBecause, Verdict};
 pub use live::{ConsentNotBefore, Inactive, Live, live};
+pub(crate) use owner_limits::blocked_owners;
 pub(crate) use person::CLAIMS as PERSON_CLAIMS;
 pub use present::present_scopes;
 pub use profile::{Profile, WLCG_ANY_AUDIENCE};

@@ -5,22 +5,38 @@ use raft_store_core::{Abort, Read, Stored};
 use super::claims::AccessClaims;
 use super::judge::{DroppedBecause, Verdict, allowed, roles};
 use super::person::Person;
-use crate::client::{Clients, registration};
+use crate::client::{Clients, GrantType, registration};
+use crate::ids::{RealmId, UserId};
 use crate::obstacle::{self, Way};
 use crate::realm::{self, Realms};
 use crate::scope::{Held, Scope, ScopeList};
 use crate::user::{self, Users};
 
+fn active_user(read: &impl Read, realm: &RealmId, id: UserId, way: Way) -> Result<Option<Stored<Users>>, Abort> {
+    let Some(user) = user::get(read, realm, id)? else { return Ok(None) };
+    Ok(obstacle::between(read, &user, way)?.is_none().then_some(user))
+}
+
 /// The client's owners; `None` if it has none, or if one of them is blocked. Each of them can use its credentials.
 fn active_owners(read: &impl Read, client: &Stored<Clients>, way: Way) -> Result<Option<Vec<Stored<Users>>>, Abort> {
     let ((realm, id), mut owners) = (&client.key, Vec::new());
     for id in registration::accountable_owners(read, realm, id)? {
-        match user::get(read, realm, id)? {
-            Some(owner) if obstacle::between(read, &owner, way)?.is_none() => owners.push(owner),
-            _ => return Ok(None),
-        }
+        let Some(owner) = active_user(read, realm, id, way)? else { return Ok(None) };
+        owners.push(owner);
     }
     Ok(Some(owners).filter(|owners| !owners.is_empty()))
+}
+
+/// The owners whose status keeps a client from getting the scopes that its owners chose.
+pub(crate) fn blocked_owners(read: &impl Read, client: &Stored<Clients>) -> Result<Vec<UserId>, Abort> {
+    let ((realm, id), mut blocked) = (&client.key, Vec::new());
+    if client.row.acts_for_itself() && !client.row.owner_scope.is_empty() {
+        for id in registration::accountable_owners(read, realm, id)? {
+            let owner = active_user(read, realm, id, Way::of_grant(GrantType::ClientCredentials, false))?;
+            blocked.extend(owner.is_none().then_some(id));
+        }
+    }
+    Ok(blocked)
 }
 
 /// Drops the given scopes that the owners of `subject` chose and may not have. Returns `false` if an owner is blocked and no

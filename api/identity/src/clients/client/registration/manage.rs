@@ -186,10 +186,9 @@ pub fn remove(
     caller: &Caller,
 ) -> Decided<(), RegistrationError> {
     match look(tx, realm, managed, caller)? {
-        Ok(client) if managed.token.is_none() && access::is_privileged_client(&client.row)? => {
-            access::require_strength(tx, realm, caller)?;
-        }
-        Ok(_) => {}
+        Ok(client)
+            if access::can_delete_own_client(tx, realm, managed.token.is_none().then_some(caller), &client.row)? => {}
+        Ok(_) => return refuse(RegistrationError::Privileged),
         Err(refused) => return refuse(refused),
     }
     access::may_delete_dependants_of(tx, realm, caller, managed.id)?;
@@ -222,6 +221,9 @@ pub fn redeem(
     let owners = owner::owners(tx, realm, managed.id)?;
     if owner::accountable_owners(tx, realm, managed.id)?.contains(&person) {
         return Ok(TxDecision::NoWrite(Ok(client)));
+    }
+    if !access::can_claim_client(&stored.row)? {
+        return refuse(RegistrationError::Privileged);
     }
     let is_new = !owners.contains(&person);
     if is_new && owners.len() >= MAX_OWNERS {

@@ -9,6 +9,7 @@
 //! | a person | goes after [`IDLE_MS`] | stays until its owner deletes it |
 
 mod assign;
+mod claim;
 mod federated;
 mod life;
 mod locked_values;
@@ -43,7 +44,8 @@ pub use record::{ClientOwner, ClientOwners, Registration, RegistrationRate, Regi
 pub use register::{Fresh, Registered, RegistrationError, register};
 pub use renew::renew_secret;
 
-pub(crate) use owner::{accountable_owners, claim, clients_of, owners, purge, release};
+pub(crate) use claim::claim;
+pub(crate) use owner::{accountable_owners, clients_of, owners, purge, release};
 pub(crate) use record::{ClientsOfOwner, registration};
 pub(crate) use scopes::offerable;
 

@@ -13,8 +13,6 @@ use crate::ids::{ClientId, RealmId, UserId};
 pub const MAX_CLIENTS_OF_PERSON: usize = 100;
 /// Owners that a client may have: all of them go with it, in one transaction.
 pub const MAX_OWNERS: usize = 10;
-/// Every `oidc-agent` names its clients like this.
-const OIDC_AGENT: &str = "oidc-agent:";
 
 /// A client's owners.
 pub(crate) fn owners(read: &impl Read, realm: &RealmId, client: &ClientId) -> Result<Vec<UserId>, Abort> {
@@ -52,7 +50,12 @@ pub(super) fn own(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId, user: Use
     put(tx, (realm, client), user, false)
 }
 
-fn put(tx: &mut Tx<'_>, (realm, client): (&RealmId, &ClientId), user: UserId, by_consent: bool) -> Result<(), Abort> {
+pub(super) fn put(
+    tx: &mut Tx<'_>,
+    (realm, client): (&RealmId, &ClientId),
+    user: UserId,
+    by_consent: bool,
+) -> Result<(), Abort> {
     let row = ClientOwner { since_ms: tx.now().0, by_consent: by_consent && tx.level() >= Level::RELEASE_0_4 };
     // Cannot fail with `Taken`: the table has no unique index.
     let _ = tx.put::<ClientOwners>((realm.clone(), client.clone(), user), row)?;
@@ -63,20 +66,6 @@ fn put(tx: &mut Tx<'_>, (realm, client): (&RealmId, &ClientId), user: UserId, by
 pub(super) fn disown(tx: &mut Tx<'_>, realm: &RealmId, client: &ClientId) -> Result<(), Abort> {
     for owner in owners(tx, realm, client)? {
         tx.delete::<ClientOwners>(&(realm.clone(), client.clone(), owner))?;
-    }
-    Ok(())
-}
-
-/// Gives a client of `oidc-agent` that registered itself to the first person who approves it, as INDIGO IAM does. It
-/// goes as before when it is no longer used.
-pub(crate) fn claim(tx: &mut Tx<'_>, client: &Stored<Clients>, user: UserId) -> Result<(), Abort> {
-    let (realm, id) = &client.key;
-    if !client.row.client_name.starts_with(OIDC_AGENT) || client.row.trust.is_some() || !are_there(tx) {
-        return Ok(());
-    }
-    let registered_itself = registration(tx, realm, id)?.is_some_and(|row| row.registered_by.is_empty());
-    if registered_itself && owners(tx, realm, id)?.is_empty() && !has_enough(tx, realm, user)? {
-        put(tx, (realm, id), user, true)?;
     }
     Ok(())
 }

@@ -11,6 +11,7 @@ use crate::realm::Registrants;
 use crate::session::testing::set_active;
 use crate::testing::{id, root, vo};
 use crate::token::scene::Scene;
+use crate::{access, user};
 
 /// Open to registration.
 const DATA: &str = "storage.read:/data";
@@ -249,17 +250,42 @@ fn resending_a_registration_keeps_a_scope_that_an_administrator_narrowed() {
 
 #[test]
 fn a_registration_access_token_cannot_take_over_a_privileged_client() {
-    let scene = Fixture::scene();
-    let registered = add(&scene, &web(), &signed_in(&scene, ANNA)).unwrap();
-    let client = Fixture::new(scene, registered.id);
-    client.administer(json!({"scope": "openid iam:admin.write"}));
-    for (field, value) in [
-        ("token_endpoint_auth_method", json!("none")),
-        ("redirect_uris", json!(["https://other.example/cb"])),
-        ("grant_types", json!(["authorization_code", "urn:ietf:params:oauth:grant-type:device_code"])),
-    ] {
-        let metadata = web_with(&json!({"scope": "openid iam:admin.write", field: value}));
-        let result = change(&client.scene, &client.id, Some(&registered.token), &metadata, &nobody());
-        assert!(matches!(result, Err(RegistrationError::Invalid(invalid)) if invalid.field == field), "{field}");
+    for privileges in
+        [json!({"scope": "openid iam:admin.write"}), json!({"scope": "openid", "role_audiences": ["storage"]})]
+    {
+        let scene = Fixture::scene();
+        let registered = add(&scene, &web(), &signed_in(&scene, ANNA)).unwrap();
+        let client = Fixture::new(scene, registered.id);
+        let (scene, by_token) = (&client.scene, Managed { id: &client.id, token: Some(&registered.token) });
+        client.administer(privileges.clone());
+        for (field, value) in [
+            ("token_endpoint_auth_method", json!("none")),
+            ("redirect_uris", json!(["https://other.example/cb"])),
+            ("grant_types", json!(["authorization_code", "urn:ietf:params:oauth:grant-type:device_code"])),
+        ] {
+            let metadata = web_with(&json!({"scope": privileges["scope"], field: value}));
+            let result = change(scene, &client.id, by_token.token, &metadata, &nobody());
+            assert!(matches!(result, Err(RegistrationError::Invalid(invalid)) if invalid.field == field), "{field}");
+        }
+        let is_privileged =
+            scene.store.look(|view| access::is_privileged_user(view, &user::get(view, &vo(), ANNA)?.unwrap()));
+        assert_eq!(is_privileged, Ok(true));
+        let ben = signed_in(scene, BEN);
+        assert_eq!(scene.decided(|tx| redeem(tx, &vo(), by_token, &ben)), Err(RegistrationError::Privileged));
+        assert_eq!(scene.decided(|tx| remove(tx, &vo(), by_token, &nobody())), Err(RegistrationError::Privileged));
+        let anna = signed_in(scene, ANNA);
+        assert_eq!(scene.decided(|tx| remove(tx, &vo(), Managed { token: None, ..by_token }, &anna)), Ok(()));
     }
+}
+
+#[test]
+fn consent_makes_no_user_the_owner_of_a_privileged_client() {
+    let client = Fixture::registered(&json!({"client_name": "oidc-agent:tool"}));
+    client.remove_anna();
+    client.administer(json!({"scope": "openid iam:admin.write"}));
+    client.scene.commit(|tx| {
+        let stored = client::get(tx, &vo(), &client.id).unwrap().unwrap();
+        claim(tx, &stored, BEN).unwrap();
+    });
+    assert_eq!(client.scene.store.look(|view| owners(view, &vo(), &client.id)).unwrap(), []);
 }

@@ -50,6 +50,11 @@ pub enum RegistrationError {
     /// The caller is a person who does not own the client, or there is no such client.
     #[error("you own no such client")]
     NotOwner,
+    /// A registration access token is not enough to delete or claim this client.
+    #[error(
+        "a registration access token cannot delete or claim a privileged client: ask its owner or an administrator"
+    )]
+    Privileged,
     /// The client is disabled.
     #[error("the client is suspended")]
     Suspended,
