@@ -3,6 +3,7 @@
 use raft_store_core::{Abort, Read};
 use url::Url;
 
+use super::privileges::client_privileges;
 use super::{Caller, Right, is_privileged_client, may, require_strength};
 use crate::client::{AuthMethod, Client, GrantType, InvalidClient, locks};
 use crate::ids::RealmId;
@@ -81,7 +82,11 @@ pub(crate) fn check_privileged_update(
         return Ok(Ok(()));
     }
     let why = "a registration access token cannot change this for a privileged client: sign in as its owner";
-    match (caller, has_same_credentials(old, new)?) {
+    // Without its privileges a client could be taken over, before an administrator restores them.
+    let remaining = client_privileges(new)?;
+    let keeps_privileges = client_privileges(old)?.iter().all(|role| remaining.contains(role));
+    match (caller, keeps_privileges && has_same_credentials(old, new)?) {
+        (None, _) if !keeps_privileges => Ok(Err(InvalidClient { field: "scope", why })),
         (None, false) => Ok(Err(InvalidClient { field: "token_endpoint_auth_method", why })),
         (None, true) if old.redirect_uris != new.redirect_uris => {
             Ok(Err(InvalidClient { field: "redirect_uris", why }))

@@ -289,3 +289,16 @@ fn consent_makes_no_user_the_owner_of_a_privileged_client() {
     });
     assert_eq!(client.scene.store.look(|view| owners(view, &vo(), &client.id)).unwrap(), []);
 }
+
+#[test]
+fn a_registration_access_token_cannot_remove_the_scope_that_makes_its_client_privileged() {
+    let scene = Fixture::scene();
+    let registered = add(&scene, &web(), &signed_in(&scene, ANNA)).unwrap();
+    let client = Fixture::new(scene, registered.id);
+    client.administer(json!({"scope": "openid profile iam:admin.write"}));
+    let set_scope = |scope| {
+        change(&client.scene, &client.id, Some(&registered.token), &web_with(&json!({"scope": scope})), &nobody())
+    };
+    assert!(matches!(set_scope("openid"), Err(RegistrationError::Invalid(invalid)) if invalid.field == "scope"));
+    assert!(set_scope("openid iam:admin.write").is_ok());
+}
