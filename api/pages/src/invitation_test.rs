@@ -100,7 +100,7 @@ async fn a_member_with_another_address_asks_and_the_inviter_allows() {
     assert!(page.says("is asked first"));
     let csrf = page.field("csrf");
     assert_eq!(stranger.post(&path, &[("csrf", &csrf), ("accept", "true")]).await.location(), path);
-    assert!(stranger.get(&path).await.says("You will get a mail."));
+    assert!(stranger.get(&path).await.says("You will get an email."));
     assert!(groups(&world, "bob").is_empty());
     assert!(alice.get("/requests").await.says("Invitations (1)"));
     let page = alice.get("/requests/invitations").await;

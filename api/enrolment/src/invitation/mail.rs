@@ -27,15 +27,11 @@ pub(super) fn invite(
 ) -> Result<Result<Stored<Invitations>, OutboxError>, Abort> {
     let ends = tx.now().plus_ms(u64::try_from(LINK_LIFE.as_millis()).unwrap_or(u64::MAX));
     let to = To { address: row.email.clone(), name: row.name.clone(), language: row.language.clone() };
-    let inviter = match row.inviter()? {
-        Some(person) => user::get(tx, &realm.key, person)?.map(|person| called(&person.row)),
-        None => None,
-    };
     let mailing = Mailing {
         letter: Letter::Invitation,
         to: &to,
         values: json!({
-            "inviter": inviter,
+            "inviter": inviter_name(tx, &realm.key, &row)?,
             "groups": names(tx, &realm.key, &row.groups()?)?,
             "link": letter::address(&realm.row, &format!("/invitation/{}", fresh.token.reveal())),
             "days": LINK_LIFE.as_secs() / 86_400,
@@ -97,6 +93,7 @@ pub(super) fn request_approval(
         letter: Letter::InvitationClaimed,
         to: &to,
         values: json!({
+            "inviter": inviter_name(tx, &realm.key, &invitation.row)?,
             "invited": invitation.row.email,
             "person": called(&person.row),
             "address": person.row.primary_email().map(|email| email.value.clone()),
@@ -133,6 +130,10 @@ pub(super) fn tell_claimant(
     };
     let _goes_on_without = letter::send(tx, realm, &mailing, random)?;
     Ok(())
+}
+
+fn inviter_name(tx: &Tx<'_>, realm: &RealmId, invitation: &Invitation) -> Result<Option<String>, Abort> {
+    Ok(invitation.inviter()?.map_or(Ok(None), |id| user::get(tx, realm, id))?.map(|user| called(&user.row)))
 }
 
 fn names(tx: &Tx<'_>, realm: &RealmId, groups: &[GroupId]) -> Result<Vec<String>, Abort> {

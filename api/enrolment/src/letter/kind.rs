@@ -197,6 +197,7 @@ letters! {
     },
     /// A member wants to use an invitation that was sent to another address: whoever invited decides.
     InvitationClaimed "invitation-claimed" {
+        "inviter?": "Ines Falk",
         "invited": "bert@example.org",
         "person": "Mira Vogt",
         "address?": "mira@example.org",

@@ -14,7 +14,7 @@ invitation-known = Mit dieser Adresse gibt es schon ein Konto. Melden Sie sich d
 
 # Die Seite, auf der Leute eingeladen werden.
 invite-title = Jemanden einladen
-invite-words = Die Person bekommt eine Mail mit einem Link, der sieben Tage gilt, und braucht keine Zustimmung mehr.
+invite-words = Die Person bekommt eine Mail mit einem Link, der sieben Tage gilt. Wer neu ist, braucht keine weitere Zustimmung.
 invite-name-hint = Für die Anrede.
 invite-join = Gruppen, in die sie kommt
 invite-groups = Weitere Gruppen

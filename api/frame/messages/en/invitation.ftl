@@ -6,7 +6,7 @@ invitation-groups = You will be a member of:
 invitation-accept = Join as { $user }
 invitation-new-account = If you want a new account instead, sign out first: “Not you?” brings you back here.
 invitation-other-address = The invitation was sent to { $address }, which is no address of your account. Whoever invited you is asked first.
-invitation-asked = Your use of the invitation to { $address } has to be approved. You will get a mail.
+invitation-asked = Your use of the invitation to { $address } has to be approved. You will get an email.
 invitation-others-first = Another member has asked to use this invitation, which was sent to { $address }. Once that is decided, you can ask as well.
 invitation-member = You have an account here?
 invitation-submit = Join
@@ -14,7 +14,7 @@ invitation-known = There is an account with this address already. Sign in to it,
 
 # The page on which people are invited.
 invite-title = Invite somebody
-invite-words = They get a mail with a link that works for seven days, and need nobody's approval any more.
+invite-words = They get an email with a link that works for seven days. New users need no further approval.
 invite-name-hint = For the greeting.
 invite-join = Groups that they join
 invite-groups = Further groups

@@ -14,7 +14,7 @@ invitation-known = Un compte existe déjà avec cette adresse. Connectez-vous av
 
 # The page on which people are invited.
 invite-title = Inviter quelqu’un
-invite-words = La personne reçoit par e-mail un lien valable sept jours. Aucun autre accord n’est nécessaire.
+invite-words = La personne reçoit par e-mail un lien valable sept jours. Un nouveau compte ne demande aucun autre accord.
 invite-name-hint = Pour la formule de salutation.
 invite-join = Groupes à rejoindre
 invite-groups = Autres groupes

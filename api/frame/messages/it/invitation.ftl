@@ -14,7 +14,7 @@ invitation-known = Esiste già un account con questo indirizzo. Acceda con quell
 
 # The page on which people are invited.
 invite-title = Invita qualcuno
-invite-words = La persona riceve un’e-mail con un link valido sette giorni. Non serve altra approvazione.
+invite-words = La persona riceve un’e-mail con un link valido sette giorni. Per un nuovo account non serve altra approvazione.
 invite-name-hint = Per il saluto.
 invite-join = Gruppi in cui entra
 invite-groups = Altri gruppi
