@@ -21,7 +21,7 @@ use crate::ldap::{self, Looked, Wanted};
 use crate::remote::Remote;
 use crate::write::{Asker, Mode};
 
-/// How long a manager that failed is left alone, so that no token waits for it.
+/// How long an identity source that failed is not queried, so that no token waits for it.
 const REST: Duration = Duration::from_secs(10);
 /// People whose last answer is remembered. Whoever is forgotten is asked about again.
 const MAX_PEOPLE: usize = 100_000;

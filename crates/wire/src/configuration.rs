@@ -14,8 +14,10 @@ use crate::endpoint::endpoints;
 pub const MAX_ITEMS: usize = 100;
 /// The largest body of [`SIMULATE`], which needs a whole change in one request.
 pub const MAX_SIMULATION_BYTES: usize = 8 << 20;
-/// The time after which a node abandons a simulation.
-pub const SIMULATION_TIMEOUT: Duration = Duration::from_secs(300);
+/// The time after which a node abandons a simulation. Its listeners close a connection that has no response after 60 s.
+pub const SIMULATION_TIMEOUT: Duration = Duration::from_secs(40);
+/// The status of the response to a simulation that was abandoned.
+pub const SIMULATION_TIMEOUT_STATUS: u16 = 422;
 /// The one field of a section that is a list.
 pub const LIST: &str = "list";
 /// The field with the full name that a group has before the files are applied.

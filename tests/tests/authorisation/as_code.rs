@@ -341,6 +341,7 @@ async fn a_change_that_is_larger_than_other_requests_is_checked_as_a_whole() -> 
             )?;
         }
         world.refuses("apply main --delete", &text, why)?;
+        ensure!(world.config("plan main --no-simulation", &text)?.contains("waits for another step"));
     }
     ensure!(world.woadctl("config export main")? == before);
     world.cluster.finish().await
@@ -366,6 +367,6 @@ async fn drift_attributes_a_new_group_name_in_other_items_to_the_rename() -> Res
     let author =
         |name: &str| drift["steps"].as_array()?.iter().find(|step| step["name"] == name).map(|step| &step["author"]);
     ensure!(author("exp").is_some_and(Value::is_array), "{drift}");
-    ensure!([author("todo"), author("todo/editor")] == [author("exp"); 2], "{drift}");
+    ensure!([author("todo"), author("todo/editor"), author("cms/prod")] == [author("exp"); 3], "{drift}");
     world.cluster.finish().await
 }

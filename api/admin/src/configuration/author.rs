@@ -15,7 +15,7 @@ use super::item::{Asking, Outcome};
 /// Events that are looked at. Most are sign-ins.
 const MOST_EVENTS: u64 = 100_000;
 const STEP: usize = 500;
-const LONGEST: Duration = Duration::from_secs(10);
+pub(super) const LONGEST: Duration = Duration::from_secs(10);
 
 /// An item whose last change is searched for.
 pub(super) struct Sought {
@@ -28,14 +28,15 @@ pub(super) struct Sought {
 }
 
 impl Sought {
-    /// Whether the stored item has a group's name where the files do not. A rename changes it without an event of its own.
-    fn has_gained_name(&self, group: &str) -> bool {
-        let has_name = |value: &Value| {
-            value.to_string().split(['"', '\\', ',', '=']).any(|entry| {
-                entry.trim().strip_prefix(group).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
-            })
-        };
-        self.changes.iter().any(|change| has_name(&change.from) && !has_name(&change.to))
+    /// Whether the item is below a renamed group, or has its new name where the files do not. It has no event of its own then.
+    fn is_changed_by_rename(&self, seen: Seen<'_, impl Read>, group: &str) -> Outcome<bool> {
+        let is_within =
+            |name: &str| name.trim().strip_prefix(group).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'));
+        if let (Section::Groups, Ok(id)) = (self.section, GroupId::parse(&self.object)) {
+            return Ok(seen.full_name(id)?.is_some_and(|name| is_within(&name)));
+        }
+        let has_name = |value: &Value| value.to_string().split(['"', '\\', ',', '=']).any(is_within);
+        Ok(self.changes.iter().any(|change| has_name(&change.from) && !has_name(&change.to)))
     }
 
     fn is_changed_by(&self, said: &Said<'_>) -> bool {
@@ -84,11 +85,12 @@ pub(super) async fn find(asking: &Asking, all: &mut [Sought], since: u64) -> Res
         for event in &found.events {
             let Ok(said) = serde_json::from_slice::<Said<'_>>(&event.body) else { continue };
             let renamed = renamed_group(seen, &said)?;
-            let is_cause = |one: &Sought| {
-                one.is_changed_by(&said) || renamed.as_ref().is_some_and(|name| one.has_gained_name(name))
-            };
-            for one in all.iter_mut().filter(|one| one.found.is_none() && is_cause(one)) {
-                one.found = Some((event.number, author(seen, &said)?, event.stamp.0));
+            for one in all.iter_mut().filter(|one| one.found.is_none()) {
+                if one.is_changed_by(&said)
+                    || renamed.as_ref().map_or(Ok(false), |name| one.is_changed_by_rename(seen, name))?
+                {
+                    one.found = Some((event.number, author(seen, &said)?, event.stamp.0));
+                }
             }
         }
         (before, looked_at) = (found.next, looked_at + STEP as u64);

@@ -114,10 +114,8 @@ fn check_deadline(deadline: Instant) -> Outcome<()> {
     if Instant::now() < deadline {
         return Ok(());
     }
-    let detail = format!(
-        "Checking this change takes more than {} s: apply it in parts; nothing was done",
-        SIMULATION_TIMEOUT.as_secs()
-    );
+    let detail =
+        format!("The simulation takes more than {} s: apply the change in parts", SIMULATION_TIMEOUT.as_secs());
     Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail).into())
 }
 
@@ -185,11 +183,14 @@ pub(super) async fn simulate(asking: &Asking, items: &Items) -> Result<Plan, Pro
 mod tests {
     use raft_store_core::Request;
     use serde_json::json;
+    use woad_http::limits::ANSWER_TIMEOUT;
     use woad_http::{Metrics, Services};
     use woad_identity::Caller;
     use woad_test_realm::{TestRealm, vo};
+    use woad_wire::configuration::SIMULATION_TIMEOUT_STATUS;
 
     use super::*;
+    use crate::configuration::author;
 
     #[tokio::test]
     async fn a_simulation_stops_at_its_deadline() {
@@ -201,6 +202,7 @@ mod tests {
         let run_until =
             |deadline| realm.memory.look(|view| step::answered(run(view, &asking, &items, &made, deadline))).unwrap();
         assert_eq!(run_until(Instant::now() + SIMULATION_TIMEOUT).unwrap().len(), 1);
-        assert!(run_until(Instant::now()).unwrap_err().detail().contains("apply it in parts"));
+        assert_eq!(run_until(Instant::now()).unwrap_err().status(), SIMULATION_TIMEOUT_STATUS);
+        assert!(SIMULATION_TIMEOUT + author::LONGEST < ANSWER_TIMEOUT, "the connection would be closed first");
     }
 }

@@ -21,7 +21,7 @@ pub(crate) enum Command {
     /// Print a realm's configuration as YAML, without people, memberships and secrets.
     Export(ExportArgs),
     /// Show what applying files would change.
-    Plan(FileArgs),
+    Plan(PlanArgs),
     /// Make a realm what files say. After an interruption, run it again.
     Apply(ApplyArgs),
     /// Show what was changed by hand and differs from files, and by whom. Exits with 1 if there is any.
@@ -44,9 +44,18 @@ pub(crate) struct FileArgs {
 }
 
 #[derive(Args)]
-pub(crate) struct ApplyArgs {
+pub(crate) struct PlanArgs {
     #[command(flatten)]
     of: FileArgs,
+    /// Check each step by itself, for a change that is too large to simulate. Applying it can then stop halfway.
+    #[arg(long)]
+    no_simulation: bool,
+}
+
+#[derive(Args)]
+pub(crate) struct ApplyArgs {
+    #[command(flatten)]
+    planning: PlanArgs,
     /// Refuse unless the plan is still the one with this id.
     #[arg(long, value_name = "ID")]
     plan: Option<String>,
@@ -90,7 +99,7 @@ fn is_allowed(steps: &[Step], id: &str, args: &ApplyArgs) -> Result<(), Failure>
 }
 
 pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Failure> {
-    let of = match &command {
+    let (of, simulates) = match &command {
         Command::Export(ExportArgs { realm }) => {
             let document = Node { operator, realm }.export().await?;
             return if operator.output.is_table() {
@@ -99,12 +108,13 @@ pub(crate) async fn run(operator: &Operator, command: Command) -> Result<(), Fai
                 operator.output.show(&document, |_| String::new())
             };
         }
-        Command::Plan(of) | Command::Drift(of) | Command::Apply(ApplyArgs { of, .. }) => of,
+        Command::Plan(args) | Command::Apply(ApplyArgs { planning: args, .. }) => (&args.of, !args.no_simulation),
+        Command::Drift(of) => (of, false),
     };
     let (node, files) = (Node { operator, realm: &of.realm }, Files::read(&of.files)?);
     let items = node.with_deletions(&files).await?;
     let mut plan = node.plan(&items, files.exported_at).await?;
-    if !matches!(command, Command::Drift(_)) {
+    if simulates {
         node.simulate(&mut plan, &items, files.exported_at).await?;
     }
     let Plan { mut steps, warnings } = plan;

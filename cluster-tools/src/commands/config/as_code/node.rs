@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use woad_wire::Endpoint;
 use woad_wire::configuration::{
     APPLY, Action, Applied, EXPORT, Fields, Form, Items, LIST, MAX_ITEMS, MAX_SIMULATION_BYTES, PLAN, Page, Plan,
-    RENAMED_FROM, SIMULATE, SIMULATION_TIMEOUT, Section, Step, Wanted,
+    RENAMED_FROM, SIMULATE, SIMULATION_TIMEOUT, SIMULATION_TIMEOUT_STATUS, Section, Step, Wanted,
 };
 
 use super::files::{EXPORTED_AT, Files};
@@ -144,18 +144,24 @@ impl Node<'_> {
             return Ok(());
         }
         let request = Items { items: affected(items, &plan.steps), exported_at };
-        let cause = if json!(request).to_string().len() > MAX_SIMULATION_BYTES {
-            let cause = format!("the change has more than {} MiB", MAX_SIMULATION_BYTES >> 20);
+        let too_large = |cause: String| {
             if depends_on_order(&request.items, &plan.steps) {
+                let remedy = "apply it in parts, or pass --no-simulation";
                 return Err(Failure::Stopped(format!(
-                    "{cause}, too much to check steps that delete, rename or wait for others: apply it in parts; nothing was done"
+                    "{cause}, and its steps depend on each other: {remedy}; nothing was done"
                 )));
             }
-            cause
+            Ok(cause)
+        };
+        let cause = if json!(request).to_string().len() > MAX_SIMULATION_BYTES {
+            too_large(format!("the change has more than {} MiB", MAX_SIMULATION_BYTES >> 20))?
         } else {
             let call = || Call::send(&SIMULATE, &[self.realm], &request).with_extra_time(SIMULATION_TIMEOUT);
             match self.ask::<Plan>(call).await {
                 Err(Failure::Refused { status: 404, .. }) => "the node runs an older release".to_owned(),
+                Err(Failure::Refused { status: SIMULATION_TIMEOUT_STATUS, .. }) => {
+                    too_large(format!("the change takes more than {} s to simulate", SIMULATION_TIMEOUT.as_secs()))?
+                }
                 simulated => return simulated.map(|simulated| plan.steps = simulated.steps),
             }
         };
