@@ -16,6 +16,8 @@ use crate::organisation::{Organisation, SSH_KEY, order};
 
 /// Some hundred pages, each looked at three times.
 const PATIENCE: Duration = Duration::from_secs(900);
+/// Links that lead to a file, which a browser saves instead of showing it.
+const DOWNLOADS: [&str; 2] = ["/account/data", "/saml/idp/metadata"];
 /// Pages that look another way with a parameter, or have none without.
 const WITH_PARAMETERS: [&str; 7] = [
     "/search?search=a",
@@ -67,7 +69,7 @@ async fn furnish(cluster: &Cluster, realm: &Realm, person: &Person) -> Result<()
 /// An address for each of the console's pages, by a name for its pictures.
 async fn console(cluster: &Cluster, realm: &Realm, administrator: &Person) -> Result<BTreeMap<String, String>> {
     let all = walk(Browser::new(&cluster.endpoints(), &realm.issuer), realm, administrator).await?;
-    let is_page = |page: &str| page != "/account/data" && (!page.contains('?') || WITH_PARAMETERS.contains(&page));
+    let is_page = |page: &str| !DOWNLOADS.contains(&page) && (!page.contains('?') || WITH_PARAMETERS.contains(&page));
     let pages = all.into_iter().filter(|(page, _)| is_page(page));
     Ok(pages
         .map(|(page, address)| (page.trim_matches('/').replace(['/', '?', '='], "-").replace('*', "one"), address))
