@@ -2,14 +2,14 @@
 """Checks that crates of this workspace depend on each other only along the arrows of docs/, that protocols leave typed tables
 to the domain, that no Rust file is too long, and that no more files need each other in a ring (`scripts/rings.py`).
 
-    node -> api/* -> api/http -> api/identity -> raft-store/core        node -> raft-store -> raft-store/core
-    node, api/http, raft-store, outgoing -> admission        node, api/http -> outgoing
-    node, woadctl -> text-file, backup        api/*, woadctl -> wire        api/identity, woadctl -> fields
-    api/pages, api/console -> api/frame -> api/http, api/enrolment
-    node, api/* -> api/scim-resources -> api/identity        node, api/pages, api/iam, api/admin -> api/enrolment -> api/identity
-    node, api/* -> api/sources -> api/directory -> api/identity        api/sources -> api/http, outgoing
-    api/identity, api/directory, api/sources -> saml
-    node, api/* -> api/authorisation -> api/directory, api/enrolment
+    node -> api/* -> api/runtime/http -> api/domain/identity -> raft-store/core        node -> raft-store -> raft-store/core
+    node, api/runtime/http, raft-store, outgoing -> admission        node, api/runtime/http -> outgoing
+    node, woadctl -> text-file, backup        api/*, woadctl -> wire        api/domain/identity, woadctl -> fields
+    api/web/pages, api/web/console -> api/web/ui -> api/runtime/http, api/domain/enrolment
+    node, api/* -> api/domain/scim-resources -> api/domain/identity        node, api/web/pages, api/protocols/indigo, api/protocols/admin -> api/domain/enrolment -> api/domain/identity
+    node, api/* -> api/runtime/connectors -> api/domain/identity-sources -> api/domain/identity        api/runtime/connectors -> api/runtime/http, outgoing
+    api/domain/identity, api/domain/identity-sources, api/runtime/connectors -> saml
+    node, api/* -> api/domain/authorization -> api/domain/identity-sources, api/domain/enrolment
     node, api/*, woadctl -> attribute-certificates        node, api/* without identity, woadctl -> grid-certificates
 
 `raft-store` never names a user, `identity` never names HTTP, protocols never import each other, and the programs that look
@@ -36,17 +36,17 @@ TEXT_FILE = "woad-text-file"
 # How people join and leave: more of the domain, on top of identity.
 ENROLMENT = "woad-enrolment"
 # Identity managers: what their settings mean, and what becomes of what they say. More of the domain.
-DIRECTORY = "woad-directory"
+DIRECTORY = "woad-identity-sources"
 # Roles of applications, policy decisions, events, reports. More of the domain.
-AUTHORISATION = "woad-authorisation"
+AUTHORISATION = "woad-authorization"
 # Asks them.
-SOURCES = "woad-sources"
+SOURCES = "woad-connectors"
 # Requests to servers that others name.
 OUTGOING = "woad-outgoing"
 # Who presents a client certificate.
 GRID_CERTIFICATES = "woad-grid-certificates"
 # What all pages for people share.
-FRAME = "woad-frame"
+FRAME = "woad-ui"
 # People and groups as SCIM's resources, for every protocol that shows or finds them so.
 SCIM_RESOURCES = "woad-scim-resources"
 # The format of backups, and where they lie.
@@ -58,9 +58,9 @@ SAML = "woad-saml"
 # The library with which services check tokens.
 VERIFY = "woad-verify"
 # What operators' programs and the administration API say to each other.
-WIRE = "woad-wire"
+WIRE = "woad-admin-api"
 # What node and woadctl both know of each setting.
-FIELDS = "woad-fields"
+FIELDS = "woad-settings"
 # A realm in memory for the unit tests of protocols.
 TEST_REALM = "woad-test-realm"
 # Second factors in software, for any test.
@@ -151,12 +151,12 @@ def check_arrows(packages):
 
 def check_tables(root):
     """Yields a sentence for each line of a protocol's crate that reads or writes a typed table itself, or uses what only the
-    domain may: whether the caller may do so is decided in the domain, and api/http keeps no records but its own."""
+    domain may: whether the caller may do so is decided in the domain, and api/runtime/http keeps no records but its own."""
     typed = re.compile(
         r"\.\s*(get|find|all|scan|insert|put|put_blind|delete|touch|marker|epoch|open|seal)::<|\bwoad_identity::domain\b"
     )
-    for folder in sorted(Path(root, "api").iterdir()):
-        if folder.name in {"identity", "enrolment", "directory", "authorisation", "http"}:
+    for folder in sorted(Path(root, "api").glob("*/*")):
+        if folder.name in {"identity", "enrolment", "identity-sources", "authorization", "events", "http"}:
             continue
         for path in sorted(folder.rglob("*.rs")):
             for number, line in enumerate(path.read_text(encoding="utf-8").splitlines(), 1):
@@ -193,16 +193,16 @@ class Tests(unittest.TestCase):
         TEXT_FILE: "crates/text-file",
         GRID_CERTIFICATES: "crates/grid-certificates",
         BACKUP: "crates/backup",
-        WIRE: "crates/wire",
-        FIELDS: "crates/fields",
+        WIRE: "crates/admin-api",
+        FIELDS: "crates/settings",
         ATTRIBUTE_CERTIFICATES: "crates/attribute-certificates",
         STORE: "raft-store",
-        IDENTITY: "api/identity",
-        ENROLMENT: "api/enrolment",
-        HTTP: "api/http",
-        SCIM_RESOURCES: "api/scim-resources",
-        "woad-oauth": "api/oauth",
-        "woad-scim": "api/scim",
+        IDENTITY: "api/domain/identity",
+        ENROLMENT: "api/domain/enrolment",
+        HTTP: "api/runtime/http",
+        SCIM_RESOURCES: "api/domain/scim-resources",
+        "woad-oauth": "api/protocols/oauth",
+        "woad-scim": "api/protocols/scim",
         NODE: "node",
         "woadctl": "cluster-tools",
         "woad-tests": "tests",
@@ -256,7 +256,7 @@ class Tests(unittest.TestCase):
 
     def test_a_protocol_leaves_typed_tables_to_the_domain(self):
         with tempfile.TemporaryDirectory() as root:
-            for crate, faults in [("identity", 0), ("http", 0), ("scim", 1)]:
+            for crate, faults in [("domain/identity", 0), ("runtime/http", 0), ("protocols/scim", 1)]:
                 source = Path(root, "api", crate, "src")
                 source.mkdir(parents=True)
                 Path(source, "lib.rs").write_text("fn f() {\n    tx.put::<Users>(key, row)?;\n}\n", encoding="utf-8")

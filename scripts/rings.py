@@ -16,8 +16,8 @@ from typing import ClassVar
 
 # The crates that are looked at, and their files that still need those of other modules in a ring.
 KNOWN: dict[str, set[str]] = {
-    "api/identity": set(),
-    "api/http": set(),
+    "api/domain/identity": set(),
+    "api/runtime/http": set(),
 }
 # Folders whose own folders are modules.
 ROOMS = {"clients", "history", "joining", "people", "realms", "signing_in", "tokens"}

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use axum::Router;
-use woad_frame::error::Pages;
 use woad_http::{Answers, Routes, Services, Shape, edge};
+use woad_ui::error::Pages;
 
 /// The routes of each protocol.
 fn routes() -> [Routes<Services>; 10] {
@@ -15,8 +15,8 @@ fn routes() -> [Routes<Services>; 10] {
         woad_console::routes(),
         woad_scim::routes(),
         woad_scim::routes_of_managers(),
-        woad_iam::scim::routes(),
-        woad_iam::routes(),
+        woad_indigo::scim::routes(),
+        woad_indigo::routes(),
         woad_voms::routes(),
         woad_admin::realm_routes(),
     ]

@@ -18,7 +18,7 @@ use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde::Serialize;
 use serde_json::{Map, Value};
 use tokio::time::sleep;
-use woad_wire::Endpoint;
+use woad_admin_api::Endpoint;
 
 pub(crate) use paged::Pages;
 pub(crate) use reference::{is_id, reference};
@@ -256,7 +256,7 @@ fn not_for_operators(remote: &Remote) -> Failure {
 
 #[cfg(test)]
 mod tests {
-    use woad_wire::client;
+    use woad_admin_api::client;
 
     use super::Call;
 

@@ -244,7 +244,7 @@ mod tests {
         std::thread::spawn(move || answer(listener.accept().unwrap().0));
         let way = super::super::Way::Remote(remote(&url, "t0ken").unwrap());
         let admin = super::super::Admin { way, stale: false };
-        admin.call(Call::ask(&woad_wire::cluster::STATUS, &[])).await.unwrap_err().to_string()
+        admin.call(Call::ask(&woad_admin_api::cluster::STATUS, &[])).await.unwrap_err().to_string()
     }
 
     #[tokio::test]

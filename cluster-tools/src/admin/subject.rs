@@ -90,7 +90,7 @@ fn named(body: Option<&Value>) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use serde_json::json;
-    use woad_wire::{cluster, group, realm, user};
+    use woad_admin_api::{cluster, group, realm, user};
 
     use super::*;
 
@@ -108,7 +108,7 @@ mod tests {
         let mut create = Call::ask(&user::CREATE, &["vo"]);
         create.body = Some(json!({"password": "s3cret", "user_name": "bob"}));
         assert_eq!(Subject::of(&create).innermost().as_deref(), Some("user bob"));
-        create = Call::ask(&woad_wire::client::CREATE, &["vo"]);
+        create = Call::ask(&woad_admin_api::client::CREATE, &["vo"]);
         create.body = Some(json!({"client": {"client_name": "Wiki"}}));
         assert_eq!(Subject::of(&create).innermost().as_deref(), Some("client Wiki"));
         let mut explain = Call::ask(&realm::EXPLAIN_TOKEN, &["vo"]);

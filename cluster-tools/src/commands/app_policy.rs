@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
-use woad_wire::authorisation::{POLICIES, POLICY_VERSIONS, SAVE_POLICIES, TRY_POLICIES};
+use woad_admin_api::authorisation::{POLICIES, POLICY_VERSIONS, SAVE_POLICIES, TRY_POLICIES};
 
 use super::report::{self, Form};
 use super::{Operator, input};

@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand};
 use serde_json::json;
-use woad_wire::authorisation::{
+use woad_admin_api::authorisation::{
     APPROVE, Assignment, DEFINE_ROLE, DELETE_ROLE, GRANT, PROPOSALS, REPORT, ROLES, TURN_DOWN, WITHDRAW,
 };
 

@@ -1,12 +1,12 @@
-//! Options for the fields that `woad_fields` declares: one for each.
+//! Options for the fields that `woad_settings` declares: one for each.
 
 use std::marker::PhantomData;
 
 use clap::builder::{BoolValueParser, StringValueParser, TypedValueParser as _};
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, value_parser};
 use serde_json::{Map, Value};
-use woad_fields::{CLIENT_FIELDS, Field, REALM_SETTINGS, Value as Kind};
-use woad_wire::span;
+use woad_admin_api::span;
+use woad_settings::{CLIENT_FIELDS, Field, REALM_SETTINGS, Value as Kind};
 
 /// A list of fields.
 pub(crate) trait Declared {

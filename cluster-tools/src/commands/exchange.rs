@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use woad_wire::exchange::{CREATE, DELETE, ExchangePolicy, LIST, ScopeRule};
+use woad_admin_api::exchange::{CREATE, DELETE, ExchangePolicy, LIST, ScopeRule};
 
 use super::Operator;
 use super::client::find_client;

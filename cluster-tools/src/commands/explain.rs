@@ -2,9 +2,9 @@
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use woad_wire::cluster::EXPLAIN_ERROR;
-use woad_wire::realm::{EXPLAIN_TOKEN, ExplainToken};
-use woad_wire::voms::EXPLAIN;
+use woad_admin_api::cluster::EXPLAIN_ERROR;
+use woad_admin_api::realm::{EXPLAIN_TOKEN, ExplainToken};
+use woad_admin_api::voms::EXPLAIN;
 
 use super::client::find_client;
 use super::grant_type::grant_type;

@@ -2,11 +2,11 @@
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use woad_wire::group::{
+use woad_admin_api::group::{
     CREATE, CreateGroup, DELETE, LIST, MOVE, MOVE_TO_TOP, MoveGroup, SHOW, TREE, UPDATE, UpdateGroup,
 };
-use woad_wire::user::Label;
-use woad_wire::{Endpoint, Object};
+use woad_admin_api::user::Label;
+use woad_admin_api::{Endpoint, Object};
 
 use super::group_request::{self, RequestCommand};
 use super::idempotency::IdempotencyArgs;

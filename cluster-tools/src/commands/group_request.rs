@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand, ValueEnum};
 use serde_json::Value;
-use woad_wire::group_request::{APPROVE, ApproveGroupRequest, LIST, REFUSE, RefuseGroupRequest};
+use woad_admin_api::group_request::{APPROVE, ApproveGroupRequest, LIST, REFUSE, RefuseGroupRequest};
 
 use super::Operator;
 use super::moment::{Moment, end};

@@ -2,8 +2,8 @@
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_wire::Endpoint;
-use woad_wire::invitation::{APPROVE, INVITE, Invite, LIST, REFUSE, RESEND, WITHDRAW};
+use woad_admin_api::Endpoint;
+use woad_admin_api::invitation::{APPROVE, INVITE, Invite, LIST, REFUSE, RESEND, WITHDRAW};
 
 use super::Operator;
 use super::idempotency::IdempotencyArgs;

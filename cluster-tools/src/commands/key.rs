@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use woad_wire::Secret;
-use woad_wire::realm::{ALLOW_EDDSA, IMPORT_KEYS, ImportKeys, KEYS, ROTATE_KEY, RotateKey, WITHDRAW_KEY};
+use woad_admin_api::Secret;
+use woad_admin_api::realm::{ALLOW_EDDSA, IMPORT_KEYS, ImportKeys, KEYS, ROTATE_KEY, RotateKey, WITHDRAW_KEY};
 
 use super::{Operator, input};
 use crate::admin::Call;

@@ -1,7 +1,7 @@
 //! Labels and attributes on the command line.
 
 use serde_json::Value;
-use woad_wire::user::{Attribute, Label};
+use woad_admin_api::user::{Attribute, Label};
 
 use crate::table::list;
 

@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_wire::letter::{LIST, LetterText, PREVIEW, RESET, SET, SHOW, TRY};
+use woad_admin_api::letter::{LIST, LetterText, PREVIEW, RESET, SET, SHOW, TRY};
 
 use super::{Operator, input};
 use crate::admin::Call;

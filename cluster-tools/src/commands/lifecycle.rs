@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_wire::lifecycle::{GO_ON, LIST, SPARE, Spare};
+use woad_admin_api::lifecycle::{GO_ON, LIST, SPARE, Spare};
 
 use super::Operator;
 use crate::admin::{Call, Pages};

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use woad_wire::cluster::{LOG_LEVELS, LogLevel, SET_LOG_LEVEL};
+use woad_admin_api::cluster::{LOG_LEVELS, LogLevel, SET_LOG_LEVEL};
 
 use super::Operator;
 use super::token::whole_seconds;

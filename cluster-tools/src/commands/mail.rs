@@ -3,8 +3,8 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use woad_wire::Secret;
-use woad_wire::outbox::TestMessage;
+use woad_admin_api::Secret;
+use woad_admin_api::outbox::TestMessage;
 
 use super::outbox::{DropArgs, ListArgs, MessageArgs, discard, list, retry, show, test};
 use super::{Operator, input};

@@ -2,8 +2,8 @@
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_wire::Endpoint;
-use woad_wire::group::{ADD_MANAGER, ADD_MEMBER, MANAGERS, MEMBERS, REMOVE_MANAGER, REMOVE_MEMBER, Span};
+use woad_admin_api::Endpoint;
+use woad_admin_api::group::{ADD_MANAGER, ADD_MEMBER, MANAGERS, MEMBERS, REMOVE_MANAGER, REMOVE_MEMBER, Span};
 
 use super::Operator;
 use super::group::GroupArgs;

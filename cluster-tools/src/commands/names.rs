@@ -3,7 +3,7 @@
 use std::collections::{BTreeSet, HashMap};
 
 use futures::{StreamExt as _, stream};
-use woad_wire::{client, group, user};
+use woad_admin_api::{client, group, user};
 
 use super::Operator;
 use crate::admin::{Call, is_id};

@@ -6,7 +6,7 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use clap::{Args, Subcommand};
 use serde_json::json;
-use woad_wire::authorisation::{DELETE_ORGANISATION, ORGANISATIONS, REPORT, SET_ORGANISATION};
+use woad_admin_api::authorisation::{DELETE_ORGANISATION, ORGANISATIONS, REPORT, SET_ORGANISATION};
 
 use super::{Operator, input, report};
 use crate::admin::Call;

@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use clap::{Args, ValueEnum};
 use serde_json::{Value, json};
 use tokio::time::sleep;
-use woad_wire::outbox::{DROP, LIST, RETRY, SHOW, TEST, TestMessage};
+use woad_admin_api::outbox::{DROP, LIST, RETRY, SHOW, TEST, TestMessage};
 
 use super::Operator;
 use crate::admin::Call;

@@ -3,8 +3,8 @@
 use clap::{Args, Subcommand, ValueEnum};
 use serde::Deserialize;
 use serde_json::Value;
-use woad_wire::authorisation::{ScopePolicyTrial, TRY_SCOPE_POLICY};
-use woad_wire::policy::{CREATE, DELETE, LIST, Policy, REPLACE, SHOW};
+use woad_admin_api::authorisation::{ScopePolicyTrial, TRY_SCOPE_POLICY};
+use woad_admin_api::policy::{CREATE, DELETE, LIST, Policy, REPLACE, SHOW};
 
 use super::idempotency::IdempotencyArgs;
 use super::names::{Kind, Names};

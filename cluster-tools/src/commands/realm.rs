@@ -6,8 +6,8 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use woad_wire::Object;
-use woad_wire::realm::{CREATE, CreateRealm, LIST, SHOW, UPDATE, UpdateRealm};
+use woad_admin_api::Object;
+use woad_admin_api::realm::{CREATE, CreateRealm, LIST, SHOW, UPDATE, UpdateRealm};
 
 use super::declared::{DeclaredArgs, RealmSettings, labels};
 use super::idempotency::IdempotencyArgs;

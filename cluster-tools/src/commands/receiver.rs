@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{Args, Subcommand, ValueEnum};
 use serde::Serialize;
 use serde_json::{Value, json};
-use woad_wire::authorisation::{DELETE_RECEIVER, RECEIVERS, REPORT, SET_RECEIVER, SWITCH_OFF, SWITCH_ON};
+use woad_admin_api::authorisation::{DELETE_RECEIVER, RECEIVERS, REPORT, SET_RECEIVER, SWITCH_OFF, SWITCH_ON};
 
 use super::report::{self, Form};
 use super::{Operator, input};

@@ -2,12 +2,12 @@
 
 use clap::{Args, Subcommand, ValueEnum};
 use serde_json::{Value, json};
-use woad_wire::Object;
-use woad_wire::registration::{
+use woad_admin_api::Object;
+use woad_admin_api::registration::{
     APPROVE, ApproveRegistration, LIST, OFFER, OfferRegistration, REFUSE, RESEND, RefuseRegistration,
     ResendRegistration, SHOW,
 };
-use woad_wire::user::Label;
+use woad_admin_api::user::Label;
 
 use super::Operator;
 use super::labels::label;

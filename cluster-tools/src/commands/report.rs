@@ -2,8 +2,8 @@
 
 use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
-use woad_wire::authorisation::REPORT;
-use woad_wire::csv;
+use woad_admin_api::authorisation::REPORT;
+use woad_admin_api::csv;
 
 use super::Operator;
 use super::moment::{Moment, until};

@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_wire::authorisation::{
+use woad_admin_api::authorisation::{
     ANSWER, APPROVE_REVIEW, CANCEL_REVIEW, CREATE_REVIEW, EXTEND_REVIEW, ExtendReviewRequest, REPORT, REVIEWS,
     ReviewAnswer,
 };

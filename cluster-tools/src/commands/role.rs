@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_wire::role::{GRANT, GrantRole, LIST, RoleName, WITHDRAW};
+use woad_admin_api::role::{GRANT, GrantRole, LIST, RoleName, WITHDRAW};
 
 use super::Operator;
 use super::moment::{Moment, end};

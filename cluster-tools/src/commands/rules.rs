@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_wire::rules::{ASK, EFFECT, REMOVE, SET, SHOW, SIGN, SIGNATURES, SetRules, SignFor};
+use woad_admin_api::rules::{ASK, EFFECT, REMOVE, SET, SHOW, SIGN, SIGNATURES, SetRules, SignFor};
 
 use super::moment::{Moment, end, moment};
 use super::user::UserArgs;

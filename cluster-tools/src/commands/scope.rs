@@ -2,7 +2,7 @@
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use woad_wire::scope::{CREATE, DELETE, LIST, REPLACE, RealmScope};
+use woad_admin_api::scope::{CREATE, DELETE, LIST, REPLACE, RealmScope};
 
 use super::Operator;
 use super::idempotency::IdempotencyArgs;

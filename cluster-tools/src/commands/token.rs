@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
-use woad_wire::cluster::{CREATE_JOIN_TOKEN, JoinToken, STATUS};
-use woad_wire::span::span;
+use woad_admin_api::cluster::{CREATE_JOIN_TOKEN, JoinToken, STATUS};
+use woad_admin_api::span::span;
 
 use super::{Operator, cluster};
 use crate::admin::Call;

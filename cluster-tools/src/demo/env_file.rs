@@ -4,7 +4,7 @@ use std::fmt::Write as _;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use woad_wire::ShellVariable;
+use woad_admin_api::ShellVariable;
 
 use super::fault::Fault;
 use super::grid::{HOST, VO};

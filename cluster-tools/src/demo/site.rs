@@ -9,7 +9,7 @@ use std::time::Duration;
 use reqwest::{Certificate, Client};
 use serde::Serialize;
 use serde_json::Value;
-use woad_wire::cluster::STATUS;
+use woad_admin_api::cluster::STATUS;
 
 use super::certificates::Authority;
 use super::fault::Fault;

@@ -10,7 +10,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 use tokio::time::sleep;
 use uuid::Uuid;
-use woad_wire::cluster::STATUS;
+use woad_admin_api::cluster::STATUS;
 
 use super::DemoArgs;
 use super::certificates::Authority;

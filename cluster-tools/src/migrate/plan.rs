@@ -6,9 +6,9 @@ use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
-use woad_wire::Secret;
-use woad_wire::import::{FormerPerson, Record, Thing};
-use woad_wire::user::{Certificate, LinkedAccount, SshKey};
+use woad_admin_api::Secret;
+use woad_admin_api::import::{FormerPerson, Record, Thing};
+use woad_admin_api::user::{Certificate, LinkedAccount, SshKey};
 
 use super::report::{Report, Verdict};
 

@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 use serde_json::{Value, json};
-use woad_wire::import::State;
+use woad_admin_api::import::State;
 
 use crate::table::columns;
 

@@ -6,8 +6,8 @@ use std::path::PathBuf;
 use clap::Args;
 use reqwest::{Client, Url};
 use serde_json::{Value, json};
-use woad_wire::import::{FormerGroup, FormerPerson, Thing};
-use woad_wire::user::{Certificate, LinkedAccount, Provider, SshKey};
+use woad_admin_api::import::{FormerGroup, FormerPerson, Thing};
+use woad_admin_api::user::{Certificate, LinkedAccount, Provider, SshKey};
 
 use super::plan::{Named, is_uuid};
 use super::{Plan, Verdict};

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use futures::{StreamExt as _, stream};
-use woad_wire::import::{IMPORT, ImportOutcomes, ImportRecords, MOST_AT_ONCE, Outcome, State, Thing};
+use woad_admin_api::import::{IMPORT, ImportOutcomes, ImportRecords, MOST_AT_ONCE, Outcome, State, Thing};
 
 use super::Plan;
 use super::plan::{Item, Stage};

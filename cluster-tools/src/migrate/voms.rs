@@ -4,9 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use clap::Args;
 use serde_json::{Value, json};
-use woad_wire::import::{FormerApplication, FormerPerson, Thing};
-use woad_wire::rules::SetRules;
-use woad_wire::user::Certificate;
+use woad_admin_api::import::{FormerApplication, FormerPerson, Thing};
+use woad_admin_api::rules::SetRules;
+use woad_admin_api::user::Certificate;
 
 use super::dump::{Dump, DumpArgs, Index, Row, Schema};
 use super::plan::typed;

@@ -4,7 +4,7 @@ use std::collections::HashMap;
 use std::io::{self, Write};
 
 use serde_json::{Map, Value, json};
-use woad_wire::{group, user};
+use woad_admin_api::{group, user};
 
 use super::line::Kind;
 use super::progress::Progress;

@@ -5,7 +5,7 @@ use std::io::Write;
 
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use serde_json::{Value, json};
-use woad_wire::{group, user};
+use woad_admin_api::{group, user};
 
 use super::export::{Broken, Exported, pair, text, write};
 use super::import::AT_ONCE;

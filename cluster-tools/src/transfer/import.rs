@@ -11,7 +11,7 @@ use parking_lot::Mutex;
 use serde_json::{Map, Value, json};
 use tokio::time::sleep;
 use uuid::Uuid;
-use woad_wire::{Endpoint, group, user};
+use woad_admin_api::{Endpoint, group, user};
 
 use super::line::{Kind, Line};
 use super::pair::{Pair, moments};

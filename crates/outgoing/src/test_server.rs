@@ -1,4 +1,4 @@
-//! An https server on loopback, for tests. `api/http` has it, too.
+//! An https server on loopback, for tests. `api/runtime/http` has it, too.
 
 use std::io::Write as _;
 use std::net::Ipv4Addr;

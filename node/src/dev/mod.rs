@@ -35,7 +35,7 @@ use crate::runtime::{self, Controls};
 use crate::store;
 
 /// Warnings, and what somebody who writes an application wants to know: why a request is refused.
-const LOG: &str = "warn,woad_oauth=info,woad_pages=info,woad_frame=info,woad_http::bearer=info";
+const LOG: &str = "warn,woad_oauth=info,woad_pages=info,woad_ui=info,woad_http::bearer=info";
 
 /// What `woad dev` is told.
 #[derive(Clone, Debug, Default, Args)]

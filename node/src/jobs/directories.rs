@@ -7,11 +7,11 @@ use std::time::{Duration, Instant};
 use parking_lot::Mutex;
 use raft_store_core::{Abort, Freshness, StoreError, TxDecision, View};
 use tokio::task::JoinSet;
-use woad_directory::runs::{self, Plan};
-use woad_directory::saml::load;
-use woad_directory::{Kind, Source, attention};
+use woad_connectors::{Asker, Remote, saml, sync};
 use woad_identity::{ManagerId, RealmId, realm};
-use woad_sources::{Asker, Remote, saml, sync};
+use woad_identity_sources::runs::{self, Plan};
+use woad_identity_sources::saml::load;
+use woad_identity_sources::{Kind, Source, attention};
 
 use super::{Job, Work};
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use raft_store_core::{Freshness, StoreError};
-use woad_authorisation::review;
+use woad_authorization::review;
 
 use super::{Job, Work};
 

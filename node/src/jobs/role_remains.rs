@@ -1,9 +1,9 @@
-//! Removes what is left of deleted roles, policy sets and receivers: see [`woad_authorisation::sweep`].
+//! Removes what is left of deleted roles, policy sets and receivers: see [`woad_authorization::sweep`].
 
 use std::time::Duration;
 
 use raft_store_core::{Freshness, StoreError};
-use woad_authorisation::sweep::Sweep;
+use woad_authorization::sweep::Sweep;
 use woad_http::Pace;
 use woad_identity::realm;
 

@@ -20,7 +20,7 @@ pub(super) fn all() -> Vec<Limit> {
         woad_http::limits::TABLE,
         woad_scim_resources::limits::TABLE,
         woad_scim::limits::TABLE,
-        woad_iam::limits::TABLE,
+        woad_indigo::limits::TABLE,
     ];
     let fixed = tables.into_iter().flatten().map(|(name, value, reason)| Limit {
         name: (*name).to_owned(),

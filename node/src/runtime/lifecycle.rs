@@ -67,7 +67,7 @@ impl Inner {
             .with_throttle(Arc::clone(&parts.throttle))
             .with_certificates(parts.certificates.clone())
             .with_outgoing(Arc::clone(&parts.outgoing))
-            .with_session_check(woad_sources::confirm_session)
+            .with_session_check(woad_connectors::confirm_session)
             .with_cluster(Arc::new(news));
         let _ = self.services.set(services.clone());
         let answers = Answers {

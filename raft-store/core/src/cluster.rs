@@ -1,4 +1,4 @@
-//! What an operator may ask of the cluster itself. The replicated store answers; `api/admin` gives it a wire.
+//! What an operator may ask of the cluster itself. The replicated store answers; `api/protocols/admin` gives it a wire.
 
 use std::net::IpAddr;
 use std::sync::Arc;

@@ -66,7 +66,7 @@ pub fn secret(client: &str) -> ClientSecret {
 /// A signing key of each algorithm, with its name. They are read from a file: making an RSA key takes longer than most tests, and
 /// each test is a process.
 fn keys() -> &'static [GeneratedKey] {
-    const KEYSTORE: &str = include_str!("../../../api/identity/testdata/signing.jwks");
+    const KEYSTORE: &str = include_str!("../../../api/domain/identity/testdata/signing.jwks");
     static KEYS: OnceLock<Vec<GeneratedKey>> = OnceLock::new();
     KEYS.get_or_init(|| {
         let named = KEYSTORE.replace("\"es1\"", "\"ES256\"").replace("\"rsa1\"", "\"RS256\"");

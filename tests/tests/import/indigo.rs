@@ -39,7 +39,8 @@ pub(crate) struct Site {
 
 /// Two keys, the first under the name that INDIGO IAM gives it.
 pub(crate) fn keystore() -> Result<String> {
-    Ok(fs::read_to_string(repository().join("api/identity/testdata/keystore.jwks"))?.replace("\"old\"", "\"rsa1\""))
+    Ok(fs::read_to_string(repository().join("api/domain/identity/testdata/keystore.jwks"))?
+        .replace("\"old\"", "\"rsa1\""))
 }
 
 pub(crate) fn portal() -> Application {

@@ -30,7 +30,7 @@ const PATIENCE: Duration = Duration::from_secs(30);
 
 /// Two keys, the first of them under the name that INDIGO IAM gives it.
 fn keystore() -> Result<String> {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../api/identity/testdata/keystore.jwks");
+    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../api/domain/identity/testdata/keystore.jwks");
     Ok(fs::read_to_string(path)?.replace("\"old\"", "\"rsa1\""))
 }
 

@@ -13,7 +13,7 @@ use woad_tests::{Authority, Hook, Tokens, eventually, free_address};
 use crate::world::World;
 
 /// Every way, as the domain names them: one of its tests writes the list.
-const WAYS: &str = include_str!("../../../api/identity/golden/ways.txt");
+const WAYS: &str = include_str!("../../../api/domain/identity/golden/ways.txt");
 const SCOPE: &str = "openid profile offline_access";
 const EXCHANGE: &str = "urn:ietf:params:oauth:grant-type:token-exchange";
 /// The authorities are read a moment after the start.

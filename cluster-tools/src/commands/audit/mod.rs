@@ -10,11 +10,11 @@ use std::path::{Path, PathBuf};
 use clap::{Args, Subcommand};
 use serde::Serialize;
 use serde_json::{Value, json};
-use woad_wire::Endpoint;
-use woad_wire::cluster::{
+use woad_admin_api::Endpoint;
+use woad_admin_api::cluster::{
     ERASE_EVENT, ERASE_REALM_EVENT, EVENTS, REALM_EVENTS, RETAIN_EVENTS, RETAIN_REALM_EVENTS, Retention,
 };
-use woad_wire::span::span;
+use woad_admin_api::span::span;
 
 use super::Operator;
 use crate::admin::Call;

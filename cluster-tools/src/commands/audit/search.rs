@@ -2,7 +2,7 @@
 
 use clap::Args;
 use serde_json::{Value, json};
-use woad_wire::cluster::{SEARCH_EVENTS, SEARCH_REALM_EVENTS};
+use woad_admin_api::cluster::{SEARCH_EVENTS, SEARCH_REALM_EVENTS};
 
 use super::{ChainArgs, Operator, PAGE, events};
 use crate::commands::moment::{Moment, since, until};

@@ -8,10 +8,10 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use serde_json::json;
+use woad_admin_api::backup::{CREATE, CreateBackup};
+use woad_admin_api::cluster::STATUS;
 use woad_backup::stream::{Frame, Frames};
 use woad_backup::{Address, Backup, Target, Upload};
-use woad_wire::backup::{CREATE, CreateBackup};
-use woad_wire::cluster::STATUS;
 
 use super::Operator;
 use super::target::{Place, StoreArgs, address, failed};

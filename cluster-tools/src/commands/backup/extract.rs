@@ -6,8 +6,8 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use serde_json::{Value, json};
-use woad_wire::cluster::REALM_EVENTS;
-use woad_wire::realm::LIST;
+use woad_admin_api::cluster::REALM_EVENTS;
+use woad_admin_api::realm::LIST;
 
 use super::Operator;
 use super::extract_warnings::warnings;
@@ -131,7 +131,7 @@ pub(super) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Fa
 /// Whether the person that is wanted was deleted since.
 async fn is_deleted(operator: &Operator, realm: &str, args: &ExtractArgs, deleted: &BTreeSet<String>) -> bool {
     let Wanted::Person(name) = args.wanted() else { return false };
-    let call = Call::ask(&woad_wire::user::SHOW, &[realm, &crate::admin::reference(name)]);
+    let call = Call::ask(&woad_admin_api::user::SHOW, &[realm, &crate::admin::reference(name)]);
     operator.call(call).await.is_ok_and(|person| deleted.contains(&cell(&person, "id")))
 }
 

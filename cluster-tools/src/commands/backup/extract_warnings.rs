@@ -79,7 +79,7 @@ async fn user_name(copy: &Admin, realm: &str, id: &str, file: &ExtractSummary) -
     if let Some(name) = file.user_names.get(id) {
         return Ok(Some(name.clone()));
     }
-    match copy.call(Call::ask(&woad_wire::user::SHOW, &[realm, id])).await {
+    match copy.call(Call::ask(&woad_admin_api::user::SHOW, &[realm, id])).await {
         Ok(user) => Ok(Some(format!("{} (not in the file)", cell(&user, "user_name")))),
         Err(failure) if failure.is_kind("no-such-user") => Ok(None),
         Err(failure) => Err(failure),

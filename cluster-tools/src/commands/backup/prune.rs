@@ -22,7 +22,7 @@ pub(crate) struct PruneArgs {
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u32).range(1..), required_unless_present = "keep_for")]
     keep: Option<u32>,
     /// Keep what is not older than this, counted from the newest backup: 30d, 12h. What either rule keeps stays.
-    #[arg(long, value_name = "TIME", value_parser = woad_wire::span::span)]
+    #[arg(long, value_name = "TIME", value_parser = woad_admin_api::span::span)]
     keep_for: Option<Duration>,
     #[command(flatten)]
     confirmation: Confirmation,

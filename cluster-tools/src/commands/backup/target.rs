@@ -7,10 +7,10 @@ use std::path::PathBuf;
 use clap::Args;
 use data_encoding::HEXLOWER_PERMISSIVE;
 use serde_json::Value;
+use woad_admin_api::backup::KEYS;
+use woad_admin_api::cluster::STATUS;
+use woad_admin_api::settings::SHOW;
 use woad_backup::{Address, BackupKey, Credentials, KeyRing, Life, Target};
-use woad_wire::backup::KEYS;
-use woad_wire::cluster::STATUS;
-use woad_wire::settings::SHOW;
 use zeroize::Zeroizing;
 
 use super::Operator;

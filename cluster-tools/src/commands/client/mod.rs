@@ -7,8 +7,8 @@ use std::fmt::Write as _;
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_wire::Object;
-use woad_wire::client::{
+use woad_admin_api::Object;
+use woad_admin_api::client::{
     CREATE, CreateClient, DELETE, DISABLE, ENABLE, LIST, ROTATE_SECRET, RotateSecret, SHOW, Template, UPDATE,
 };
 
@@ -130,7 +130,7 @@ pub(crate) struct RotateSecretArgs {
     confirmation: Confirmation,
 }
 
-/// What is shown before the fields that `woad_fields` declares.
+/// What is shown before the fields that `woad_settings` declares.
 const FIRST: [(&str, &str); 18] = [
     ("id", "client_id"),
     ("name", "client_name"),

@@ -1,7 +1,7 @@
 //! Clients by their names, which several may share.
 
 use serde_json::Value;
-use woad_wire::client::{LIST, SHOW};
+use woad_admin_api::client::{LIST, SHOW};
 
 use crate::admin::{Call, Pages};
 use crate::commands::Operator;

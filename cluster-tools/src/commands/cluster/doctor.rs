@@ -3,7 +3,7 @@
 use std::time::SystemTime;
 
 use serde_json::{Value, json};
-use woad_wire::cluster::STATUS;
+use woad_admin_api::cluster::STATUS;
 
 use super::verify::complaint;
 use super::{Operator, voters};

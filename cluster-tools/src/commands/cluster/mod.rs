@@ -14,11 +14,11 @@ use std::time::Duration;
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_wire::cluster::{
+use woad_admin_api::cluster::{
     CONFIRM_CUSTODY, CREATE_JOIN_TOKEN, FINISH_ROTATION, INIT, JOIN, JoinCluster, JoinToken, REMOVE, ROTATE_CA,
     ROTATE_KEY, STATUS, TRANSFER, Transfer,
 };
-use woad_wire::{Endpoint, Secret};
+use woad_admin_api::{Endpoint, Secret};
 use zeroize::Zeroizing;
 
 use super::Operator;

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::process::Command;
 
 use clap::Args;
-use woad_wire::cluster::STATUS;
+use woad_admin_api::cluster::STATUS;
 
 use super::Operator;
 use crate::admin::Call;

@@ -7,7 +7,7 @@ use std::{fs, io};
 
 use clap::Args;
 use serde_json::{Value, json};
-use woad_wire::cluster::{CREATE_JOIN_TOKEN, JoinToken, STATUS};
+use woad_admin_api::cluster::{CREATE_JOIN_TOKEN, JoinToken, STATUS};
 
 use super::{KeysArgs, Operator, take_out};
 use crate::admin::Call;

@@ -2,7 +2,7 @@
 
 use clap::Args;
 use serde_json::{Value, json};
-use woad_wire::cluster::{ACKNOWLEDGE_REVERTED, REVERTED};
+use woad_admin_api::cluster::{ACKNOWLEDGE_REVERTED, REVERTED};
 
 use crate::admin::{Call, Pages};
 use crate::commands::Operator;

@@ -2,7 +2,7 @@
 
 use clap::Args;
 use serde_json::Value;
-use woad_wire::cluster::{DEMOTE, PROMOTE, STATUS};
+use woad_admin_api::cluster::{DEMOTE, PROMOTE, STATUS};
 
 use super::{Operator, warn_of_even};
 use crate::admin::Call;

@@ -1,8 +1,8 @@
 //! `woadctl cluster status`
 
 use serde_json::Value;
-use woad_wire::backup::BackupStatus;
-use woad_wire::cluster::{PROGRAMS, STATUS};
+use woad_admin_api::backup::BackupStatus;
+use woad_admin_api::cluster::{PROGRAMS, STATUS};
 
 use super::{Operator, warn_of_even};
 use crate::admin::Call;

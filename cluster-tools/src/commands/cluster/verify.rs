@@ -4,8 +4,8 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use serde_json::Value;
-use woad_wire::cluster::{AGREEMENT, VERIFY};
-use woad_wire::span::span;
+use woad_admin_api::cluster::{AGREEMENT, VERIFY};
+use woad_admin_api::span::span;
 
 use super::Operator;
 use crate::admin::Call;

@@ -9,9 +9,11 @@ use std::time::Duration;
 use clap::builder::PossibleValuesParser;
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_fields::idm::PRESETS;
-use woad_wire::idm::{self as api, CreateManager, CreateScimKey, MovePerson, Synchronise, TryManager, UpdateManager};
-use woad_wire::span;
+use woad_admin_api::idm::{
+    self as api, CreateManager, CreateScimKey, MovePerson, Synchronise, TryManager, UpdateManager,
+};
+use woad_admin_api::span;
+use woad_settings::idm::PRESETS;
 
 use super::{Operator, idle, input};
 use crate::admin::{Call, Pages, reference};

@@ -4,9 +4,9 @@ use std::path::PathBuf;
 
 use clap::builder::PossibleValuesParser;
 use clap::{Arg, ArgAction, ArgMatches, Args, Command, FromArgMatches, value_parser};
-use woad_fields::idm::{Kind, SETTINGS, Setting, Type};
-use woad_wire::Secret;
-use woad_wire::idm::Settings;
+use woad_admin_api::Secret;
+use woad_admin_api::idm::Settings;
+use woad_settings::idm::{Kind, SETTINGS, Setting, Type};
 
 use crate::commands::input;
 use crate::failure::Failure;

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 
 use serde_json::{Map, Value};
-use woad_fields::idm::{SETTINGS, Type};
+use woad_settings::idm::{SETTINGS, Type};
 
 use crate::table::{cell, columns, fields, is, list, printable, rows};
 

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use woad_wire::{realm, user};
+use woad_admin_api::{realm, user};
 
 use super::Operator;
 use crate::admin::{Call, Pages};

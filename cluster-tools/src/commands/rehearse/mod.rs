@@ -11,7 +11,7 @@ use base64::prelude::BASE64_URL_SAFE_NO_PAD;
 use clap::Args;
 use reqwest::{Client, Url};
 use serde_json::{Value, json};
-use woad_wire::realm;
+use woad_admin_api::realm;
 use zeroize::Zeroizing;
 
 use super::{Operator, input};

@@ -4,8 +4,8 @@ use std::time::Instant;
 
 use serde::Serialize;
 use serde_json::{Value, json};
-use woad_wire::cluster::STATUS;
-use woad_wire::realm::LIST;
+use woad_admin_api::cluster::STATUS;
+use woad_admin_api::realm::LIST;
 
 use super::copy::RestoredCopy;
 use super::tokens::sign_and_verify;

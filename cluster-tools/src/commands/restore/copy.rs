@@ -15,7 +15,7 @@ use tempfile::TempDir;
 use tokio::io::{AsyncBufReadExt as _, BufReader};
 use tokio::process::{Child, Command};
 use tokio::time::{sleep, timeout};
-use woad_wire::cluster::STATUS;
+use woad_admin_api::cluster::STATUS;
 
 use super::source::SourceArgs;
 use crate::admin::{Admin, Call};

@@ -7,7 +7,7 @@ use jsonwebtoken::jwk::JwkSet;
 use jsonwebtoken::{DecodingKey, Validation, decode, decode_header};
 use reqwest::{Client, RequestBuilder, redirect, retry};
 use serde_json::{Value, json};
-use woad_wire::client::CREATE;
+use woad_admin_api::client::CREATE;
 
 use super::copy::RestoredCopy;
 use crate::admin::Call;

@@ -4,7 +4,7 @@ mod name;
 
 use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
-use woad_wire::settings::{HISTORY, ROLL_BACK, RollBack, SHOW, UPDATE};
+use woad_admin_api::settings::{HISTORY, ROLL_BACK, RollBack, SHOW, UPDATE};
 
 use super::Operator;
 use crate::admin::Call;

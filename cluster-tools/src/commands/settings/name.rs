@@ -238,7 +238,7 @@ mod tests {
     #[test]
     fn every_setting_of_the_api_has_a_name() {
         // Without `..`, so that a new field has to be named here, too.
-        let all = woad_wire::settings::BackupSchedule {
+        let all = woad_admin_api::settings::BackupSchedule {
             to: Some(String::new()),
             every_seconds: Some(None),
             keep: Some(None),

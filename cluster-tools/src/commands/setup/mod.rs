@@ -9,9 +9,9 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use serde_json::{Value, json};
-use woad_wire::cluster::{INIT, STATUS};
-use woad_wire::realm::{CREATE, CreateRealm, LIST};
-use woad_wire::user::{CREATE_ADMINISTRATOR, CreateAdministrator};
+use woad_admin_api::cluster::{INIT, STATUS};
+use woad_admin_api::realm::{CREATE, CreateRealm, LIST};
+use woad_admin_api::user::{CREATE_ADMINISTRATOR, CreateAdministrator};
 
 use super::{Operator, cluster};
 use crate::admin::Call;
@@ -169,7 +169,7 @@ async fn first(operator: &Operator, args: &SetupArgs, answers: &Answers) -> Resu
 /// Makes the first realm and its administrator.
 async fn begin(operator: &Operator, args: &SetupArgs, answers: &Answers, bundle: Option<&Path>) -> Result<(), Failure> {
     let issuer = format!("https://{}", answers.name);
-    let (id, settings) = (answers.realm_id.clone(), woad_wire::Object::default());
+    let (id, settings) = (answers.realm_id.clone(), woad_admin_api::Object::default());
     let realm = CreateRealm { id, issuer, hosts: Vec::new(), display_name: String::new(), settings };
     operator.call(Call::send(&CREATE, &[], &realm)).await?;
     let administrator = CreateAdministrator {

@@ -3,8 +3,8 @@
 use futures::StreamExt as _;
 use futures::future::join_all;
 use serde_json::Value;
-use woad_wire::cluster::{AGREEMENT, LOG_LEVELS, PLAN_UPGRADE, STATUS, SUPPORT};
-use woad_wire::{realm, settings, voms};
+use woad_admin_api::cluster::{AGREEMENT, LOG_LEVELS, PLAN_UPGRADE, STATUS, SUPPORT};
+use woad_admin_api::{realm, settings, voms};
 
 use super::mask::Masks;
 use super::{Gathered, Operator};

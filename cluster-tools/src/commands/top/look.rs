@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use serde_json::Value;
-use woad_wire::cluster::{FIGURES, STATUS};
+use woad_admin_api::cluster::{FIGURES, STATUS};
 
 use super::Operator;
 use crate::admin::Call;

@@ -6,7 +6,7 @@ mod run;
 
 use clap::Subcommand;
 use serde_json::Value;
-use woad_wire::cluster::{FINALISE_UPGRADE, PLAN_UPGRADE};
+use woad_admin_api::cluster::{FINALISE_UPGRADE, PLAN_UPGRADE};
 
 use super::Operator;
 use crate::admin::Call;

@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use clap::Args;
 use serde_json::{Value, json};
-use woad_wire::cluster::{PROGRAMS, RESTART, STATUS};
+use woad_admin_api::cluster::{PROGRAMS, RESTART, STATUS};
 
 use super::nodes::{Node, hindrance, nodes};
 use crate::admin::Call;

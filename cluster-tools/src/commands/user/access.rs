@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use clap::{Args, Subcommand};
 use serde_json::{Value, json};
-use woad_wire::Secret;
-use woad_wire::user::{
+use woad_admin_api::Secret;
+use woad_admin_api::user::{
     CREATE_ADMINISTRATOR, CREATE_LINK, CreateAdministrator, CreateLink, END_SESSION, END_SESSIONS, SESSIONS,
     SET_PASSWORD, SetPassword,
 };

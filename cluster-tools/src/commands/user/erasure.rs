@@ -5,8 +5,8 @@ use std::time::{Duration, Instant};
 use clap::Args;
 use serde_json::{Value, json};
 use tokio::time::sleep;
-use woad_wire::erasure::{LIST, READMIT, Readmit, SHOW};
-use woad_wire::user::{self, DATA, DELETE};
+use woad_admin_api::erasure::{LIST, READMIT, Readmit, SHOW};
+use woad_admin_api::user::{self, DATA, DELETE};
 
 use super::{Operator, UserArgs};
 use crate::admin::{Call, Pages, is_id};

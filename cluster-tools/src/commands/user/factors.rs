@@ -2,7 +2,7 @@
 
 use clap::Args;
 use serde_json::Value;
-use woad_wire::user::{FACTORS, RESET_FACTORS};
+use woad_admin_api::user::{FACTORS, RESET_FACTORS};
 
 use super::{Operator, UserArgs};
 use crate::confirm::Confirmation;

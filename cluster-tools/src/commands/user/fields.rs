@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 use serde::{Serialize, Serializer};
 use serde_json::{Map, Value};
-use woad_wire::user::{Attribute, Email, Label};
+use woad_admin_api::user::{Attribute, Email, Label};
 
 use crate::commands::input;
 use crate::commands::labels::{attribute, label};

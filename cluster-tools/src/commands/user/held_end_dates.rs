@@ -2,8 +2,8 @@
 
 use clap::Args;
 use serde_json::{Value, json};
-use woad_wire::Endpoint;
-use woad_wire::user::{APPLY_HELD_END_DATES, DROP_HELD_END_DATES, HELD_END_DATES};
+use woad_admin_api::Endpoint;
+use woad_admin_api::user::{APPLY_HELD_END_DATES, DROP_HELD_END_DATES, HELD_END_DATES};
 
 use crate::admin::{Call, Pages};
 use crate::commands::Operator;

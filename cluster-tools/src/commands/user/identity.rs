@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
-use woad_wire::user::{
+use woad_admin_api::user::{
     ADD_CERTIFICATE, ADD_SSH_KEY, Certificate, KnownSshKey, LINK_ACCOUNT, LinkedAccount, Provider, REMOVE_CERTIFICATE,
     REMOVE_SSH_KEY, SshKey, UNLINK_ACCOUNT,
 };

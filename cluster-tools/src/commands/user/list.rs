@@ -3,8 +3,8 @@
 use clap::Args;
 use clap::builder::NonEmptyStringValueParser;
 use serde_json::{Value, json};
-use woad_wire::order::{UserAuthority, UserOrder, UserStatus};
-use woad_wire::user::LIST;
+use woad_admin_api::order::{UserAuthority, UserOrder, UserStatus};
+use woad_admin_api::user::LIST;
 
 use super::view;
 use crate::admin::{Call, Pages};

@@ -15,9 +15,9 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use woad_wire::Endpoint;
-use woad_wire::order::UserAuthority;
-use woad_wire::user::{
+use woad_admin_api::Endpoint;
+use woad_admin_api::order::UserAuthority;
+use woad_admin_api::user::{
     Attribute, CLEAR_END_TIME, CREATE, DELETE, GRANT, Label, REMOVE_ATTRIBUTE, REMOVE_LABEL, RESTORE, SET_ATTRIBUTE,
     SET_END_TIME, SET_LABEL, SHOW, SUSPEND, SetEndTime, SetValue, UPDATE, WITHDRAW,
 };

@@ -2,8 +2,8 @@
 
 use clap::Args;
 use serde_json::{Value, json};
-use woad_wire::realm::SHOW;
-use woad_wire::voms::{MOVE_ISSUER, MoveIssuer};
+use woad_admin_api::realm::SHOW;
+use woad_admin_api::voms::{MOVE_ISSUER, MoveIssuer};
 
 use crate::admin::Call;
 use crate::commands::Operator;

@@ -1,7 +1,7 @@
 //! Who has a name or an address that somebody else was to have.
 
 use serde_json::{Map, Value};
-use woad_wire::user::{LIST, SHOW};
+use woad_admin_api::user::{LIST, SHOW};
 
 use crate::admin::{Call, reference};
 use crate::commands::Operator;

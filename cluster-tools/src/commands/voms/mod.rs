@@ -8,8 +8,8 @@ pub(super) use shown::explained;
 
 use clap::{Args, Subcommand};
 use serde_json::Value;
-use woad_wire::Object;
-use woad_wire::voms::{CREATE, CreateVo, DELETE, LIST, MEMBERS, SHOW, UPDATE, UpdateVo, VoSettings};
+use woad_admin_api::Object;
+use woad_admin_api::voms::{CREATE, CreateVo, DELETE, LIST, MEMBERS, SHOW, UPDATE, UpdateVo, VoSettings};
 
 use super::idempotency::IdempotencyArgs;
 use super::{Operator, idle, input};

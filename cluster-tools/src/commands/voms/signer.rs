@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use clap::Args;
 use serde_json::{Value, json};
-use woad_wire::Secret;
-use woad_wire::voms::{IMPORT, ImportCertificate, REQUEST, RequestCertificate, SHOW, SWITCH};
+use woad_admin_api::Secret;
+use woad_admin_api::voms::{IMPORT, ImportCertificate, REQUEST, RequestCertificate, SHOW, SWITCH};
 
 use super::{VoArgs, shown};
 use crate::admin::Call;

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
-use woad_wire::cluster::STATUS;
+use woad_admin_api::cluster::STATUS;
 
 use super::Credentials;
 use super::kill::Survived;

@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
-use woad_wire::cluster::{CREATE_JOIN_TOKEN, INIT, JoinToken, STATUS};
+use woad_admin_api::cluster::{CREATE_JOIN_TOKEN, INIT, JoinToken, STATUS};
 
 use crate::admin::Call;
 use crate::demo::fault::Fault;

@@ -5,9 +5,9 @@ use std::time::Instant;
 
 use reqwest::{RequestBuilder, StatusCode};
 use serde_json::{Value, json};
-use woad_wire::Object;
-use woad_wire::outbox;
-use woad_wire::realm::{self, UpdateRealm};
+use woad_admin_api::Object;
+use woad_admin_api::outbox;
+use woad_admin_api::realm::{self, UpdateRealm};
 
 use super::{Credentials, Loaded};
 use crate::admin::Call;

@@ -14,8 +14,8 @@ mod token;
 mod voms;
 
 use serde_json::{Map, Value};
-use woad_wire::Object;
-use woad_wire::client::{CREATE, CreateClient};
+use woad_admin_api::Object;
+use woad_admin_api::client::{CREATE, CreateClient};
 
 use super::fault::{Failed, Fault};
 use super::report::Report;

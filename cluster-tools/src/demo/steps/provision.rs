@@ -5,8 +5,8 @@ use std::time::Instant;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde_json::{Value, json};
-use woad_wire::Object;
-use woad_wire::realm::{self, CreateRealm, UpdateRealm};
+use woad_admin_api::Object;
+use woad_admin_api::realm::{self, CreateRealm, UpdateRealm};
 
 use crate::admin::Call;
 use crate::demo::fault::Fault;

@@ -3,7 +3,7 @@
 use std::time::Instant;
 
 use serde_json::Value;
-use woad_wire::user::SUSPEND;
+use woad_admin_api::user::SUSPEND;
 
 use super::{Credentials, Loaded};
 use crate::admin::{Call, reference};

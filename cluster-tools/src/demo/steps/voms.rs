@@ -5,9 +5,9 @@ use std::time::{Duration, Instant};
 
 use serde_json::Value;
 use tokio::net::TcpStream;
-use woad_wire::Object;
-use woad_wire::user::{ADD_CERTIFICATE, Certificate};
-use woad_wire::voms::{CREATE, CreateVo, IMPORT, ImportCertificate, VoSettings};
+use woad_admin_api::Object;
+use woad_admin_api::user::{ADD_CERTIFICATE, Certificate};
+use woad_admin_api::voms::{CREATE, CreateVo, IMPORT, ImportCertificate, VoSettings};
 
 use super::{Credentials, Loaded};
 use crate::admin::{Call, reference};

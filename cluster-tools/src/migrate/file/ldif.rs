@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::json;
-use woad_wire::import::{FormerGroup, FormerPerson, Thing};
-use woad_wire::user::SshKey;
+use woad_admin_api::import::{FormerGroup, FormerPerson, Thing};
+use woad_admin_api::user::SshKey;
 
 use super::super::Plan;
 use super::super::plan::{Named, is_uuid, secret};

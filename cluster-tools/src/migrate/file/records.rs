@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Map, Value};
-use woad_wire::import::{FormerGroup, FormerPerson, HERE, Thing};
-use woad_wire::user::UserFields;
+use woad_admin_api::import::{FormerGroup, FormerPerson, HERE, Thing};
+use woad_admin_api::user::UserFields;
 
 use super::super::Plan;
 use super::super::plan::{Named, typed};

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::{Value, json};
-use woad_wire::import::{FormerClient, Thing, client_key};
+use woad_admin_api::import::{FormerClient, Thing, client_key};
 
 use super::super::dump::{Index, Row};
 use super::super::plan::{base64, prune, secret};

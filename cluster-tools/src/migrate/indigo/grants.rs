@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use woad_wire::import::{FormerGrant, MOST_TOKENS, Thing};
+use woad_admin_api::import::{FormerGrant, MOST_TOKENS, Thing};
 
 use super::super::dump::{Index, Row};
 use super::super::{Plan, Verdict};

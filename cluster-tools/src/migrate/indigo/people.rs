@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
-use woad_wire::Secret;
-use woad_wire::import::{FormerApplication, FormerPerson, Thing};
-use woad_wire::user::{Certificate, LinkedAccount, Provider, SshKey};
+use woad_admin_api::Secret;
+use woad_admin_api::import::{FormerApplication, FormerPerson, Thing};
+use woad_admin_api::user::{Certificate, LinkedAccount, Provider, SshKey};
 
 use super::super::dump::{Index, Row};
 use super::super::plan::{Named, secret, typed};

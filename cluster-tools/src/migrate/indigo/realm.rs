@@ -1,11 +1,11 @@
 //! Scopes, rules of use, groups and policies.
 
 use serde_json::{Value, json};
-use woad_wire::exchange::{ExchangePolicy, ScopeRule};
-use woad_wire::import::{FormerGroup, Thing};
-use woad_wire::policy::Policy;
-use woad_wire::rules::SetRules;
-use woad_wire::scope::RealmScope;
+use woad_admin_api::exchange::{ExchangePolicy, ScopeRule};
+use woad_admin_api::import::{FormerGroup, Thing};
+use woad_admin_api::policy::Policy;
+use woad_admin_api::rules::SetRules;
+use woad_admin_api::scope::RealmScope;
 
 use super::super::dump::{Index, Row};
 use super::super::plan::typed;

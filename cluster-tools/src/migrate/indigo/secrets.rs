@@ -9,8 +9,8 @@ use aws_lc_rs::pbkdf2;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use serde_json::{Value, json};
-use woad_wire::Secret;
-use woad_wire::import::Thing;
+use woad_admin_api::Secret;
+use woad_admin_api::import::Thing;
 use zeroize::Zeroizing;
 
 use super::super::dump::{Dump, Row};

@@ -1,7 +1,7 @@
 //! Clients.
 
 use serde_json::{Value, json};
-use woad_wire::import::{FormerClient, Thing, client_key};
+use woad_admin_api::import::{FormerClient, Thing, client_key};
 
 use super::super::plan::prune;
 use super::super::{Plan, Verdict};

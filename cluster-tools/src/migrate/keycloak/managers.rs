@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use serde_json::Value;
-use woad_fields::idm::{ISSUER, PRESETS};
-use woad_wire::idm::Settings;
-use woad_wire::import::Thing;
+use woad_admin_api::idm::Settings;
+use woad_admin_api::import::Thing;
+use woad_settings::idm::{ISSUER, PRESETS};
 
 use super::super::plan::{Named, secret};
 use super::super::{Plan, Verdict};

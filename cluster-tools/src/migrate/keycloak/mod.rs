@@ -15,8 +15,8 @@ use base64::Engine as _;
 use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD};
 use clap::Args;
 use serde_json::Value;
-use woad_wire::Secret;
-use woad_wire::import::Thing;
+use woad_admin_api::Secret;
+use woad_admin_api::import::Thing;
 use zeroize::Zeroizing;
 
 use super::{Plan, Verdict};

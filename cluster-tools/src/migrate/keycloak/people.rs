@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use base64::Engine as _;
 use base64::prelude::{BASE64_STANDARD, BASE64_STANDARD_NO_PAD};
 use serde_json::{Value, json};
-use woad_wire::import::{FormerPasskey, FormerPerson, Thing};
-use woad_wire::user::{LinkedAccount, Provider};
+use woad_admin_api::import::{FormerPasskey, FormerPerson, Thing};
+use woad_admin_api::user::{LinkedAccount, Provider};
 
 use super::super::plan::{Named, base64, secret, typed};
 use super::super::{Plan, Verdict};

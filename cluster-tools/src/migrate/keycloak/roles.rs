@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde_json::Value;
-use woad_wire::import::Thing;
+use woad_admin_api::import::Thing;
 
 use super::super::plan::Named;
 use super::super::{Plan, Verdict};

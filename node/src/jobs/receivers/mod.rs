@@ -1,4 +1,4 @@
-//! Tells other systems of events: see [`woad_authorisation::event`]. Each receiver has a task of its own, so a slow one delays no other.
+//! Tells other systems of events: see [`woad_authorization::event`]. Each receiver has a task of its own, so a slow one delays no other.
 
 mod provision;
 mod push;
@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use raft_store_core::{Freshness, Read as _};
 use tokio_util::task::AbortOnDropHandle;
-use woad_authorisation::event::{self, Key, Kind, Target};
+use woad_authorization::event::{self, Key, Kind, Target};
 use woad_http::Pace;
 
 use super::{Job, Work};

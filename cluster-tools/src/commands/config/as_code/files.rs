@@ -5,8 +5,8 @@ use std::fs::File;
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
-use woad_wire::Secret;
-use woad_wire::configuration::{Fields, Form, LIST, Section, Wanted};
+use woad_admin_api::Secret;
+use woad_admin_api::configuration::{Fields, Form, LIST, Section, Wanted};
 use yaml_serde::Value as Yaml;
 use zeroize::Zeroizing;
 

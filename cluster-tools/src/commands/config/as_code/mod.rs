@@ -8,7 +8,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use serde_json::json;
-use woad_wire::configuration::{Action, Plan, Step};
+use woad_admin_api::configuration::{Action, Plan, Step};
 
 use crate::commands::Operator;
 use crate::failure::Failure;

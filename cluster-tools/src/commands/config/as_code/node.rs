@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
-use woad_wire::Endpoint;
-use woad_wire::configuration::{
+use woad_admin_api::Endpoint;
+use woad_admin_api::configuration::{
     APPLY, Action, Applied, EXPORT, Fields, Form, Items, LIST, MAX_ITEMS, MAX_SIMULATION_BYTES, PLAN, Page, Plan,
     RENAMED_FROM, SIMULATE, SIMULATION_TIMEOUT, SIMULATION_TIMEOUT_STATUS, Section, Step, Wanted,
 };

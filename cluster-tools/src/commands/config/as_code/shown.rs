@@ -2,7 +2,7 @@
 
 use aws_lc_rs::digest::{SHA256, digest};
 use serde_json::{Value, json};
-use woad_wire::configuration::{Action, Difference, Form, Section, Step};
+use woad_admin_api::configuration::{Action, Difference, Form, Section, Step};
 
 use crate::table::{cell, printable};
 

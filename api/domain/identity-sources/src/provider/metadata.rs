@@ -1,0 +1,93 @@
+//! A provider's issuer and addresses.
+
+use serde::Deserialize;
+use serde_json::Value;
+use woad_identity::text::one_line;
+use woad_settings::idm;
+
+use crate::check::is_https;
+use crate::source::Source;
+
+/// Stands for a tenant's id in Microsoft's issuer.
+pub(crate) const TENANT: &str = "{tenantid}";
+
+/// A provider's addresses (OpenID Connect Discovery §3). Those that it does not have are empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(default)]
+#[expect(missing_docs, reason = "each is the member of that name")]
+pub struct Metadata {
+    issuer: String,
+    pub authorization_endpoint: String,
+    pub token_endpoint: String,
+    pub userinfo_endpoint: String,
+    pub jwks_uri: String,
+    pub introspection_endpoint: String,
+    pub(super) authorization_response_iss_parameter_supported: bool,
+    /// When the trust chain ends on which they rest, in seconds since 1970.
+    #[serde(skip)]
+    pub ends: Option<u64>,
+}
+
+/// Whether tokens of this issuer are the manager's: it is its own, or that of one of its tenants.
+#[must_use]
+pub fn accepts_issuer(source: &Source, issuer: &str) -> bool {
+    let own = source.text(idm::ISSUER);
+    if own.contains(TENANT) {
+        source.words(idm::TENANTS).any(|tenant| own.replace(TENANT, &tenant.to_ascii_lowercase()) == issuer)
+    } else {
+        source.kind.is_oauth() && own == issuer
+    }
+}
+
+/// Where a provider tells its addresses; `None`: the settings have them.
+#[must_use]
+pub fn discovery_url(source: &Source) -> Option<String> {
+    let tenant = match source.words(idm::TENANTS).collect::<Vec<_>>().as_slice() {
+        [one] => *one,
+        _ => "common",
+    };
+    let issuer = source.text(idm::ISSUER).replace(TENANT, tenant);
+    let url = format!("{}/.well-known/openid-configuration", issuer.trim_end_matches('/'));
+    source.text(idm::AUTHORIZATION_URL).is_empty().then_some(url)
+}
+
+impl Metadata {
+    /// Those in the settings.
+    #[must_use]
+    pub fn of_settings(source: &Source) -> Self {
+        let text = |setting| source.text(setting).to_owned();
+        Self {
+            authorization_endpoint: text(idm::AUTHORIZATION_URL),
+            token_endpoint: text(idm::TOKEN_URL),
+            userinfo_endpoint: text(idm::USERINFO_URL),
+            jwks_uri: text(idm::KEYS_URL),
+            ..Self::default()
+        }
+    }
+
+    /// Reads a discovery document.
+    ///
+    /// # Errors
+    /// What is wrong with it, in words.
+    pub fn parse(source: &Source, document: &[u8]) -> Result<Self, String> {
+        let no_document = |_| "the answer is no discovery document".to_owned();
+        let mut members: serde_json::Map<String, Value> = serde_json::from_slice(document).map_err(no_document)?;
+        members.retain(|_, value| !value.is_null());
+        let read: Self = serde_json::from_value(members.into()).map_err(no_document)?;
+        if read.issuer != source.text(idm::ISSUER) && !accepts_issuer(source, &read.issuer) {
+            return Err(format!(
+                "the provider calls itself {}, which is not the setting issuer",
+                one_line(&read.issuer, 200)
+            ));
+        }
+        let needed = [
+            ("authorization_endpoint", &read.authorization_endpoint),
+            ("token_endpoint", &read.token_endpoint),
+            ("jwks_uri", &read.jwks_uri),
+        ];
+        if let Some((name, _)) = needed.into_iter().find(|(_, url)| !is_https(url)) {
+            return Err(format!("the discovery document has no https address in {name}"));
+        }
+        Ok(read)
+    }
+}

@@ -1,0 +1,364 @@
+//! The fields that can be set when a client is created or changed, and their checks.
+
+use raft_store_core::{Abort, Level};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::kinds::{AuthMethod, CodeChallengeMethod, GrantType, IdTokenAlg, ResponseType};
+use super::limits::{MAX_LIST, any, at_most, client_ids, description, lockable, page, redirects, sector, server};
+use super::record::Client;
+use super::{key_set, role_audiences, secret, uris};
+use crate::domain_error::{Class, Refusal};
+use crate::json::given;
+use crate::realm::Realm;
+use crate::scope::{ScopeList, canonical};
+use crate::text;
+
+/// From which level on ID tokens can be signed by more than RS256 and ES256: older nodes can't read such a client.
+pub(crate) const ID_TOKEN_ALGS_SINCE: Level = Level(2);
+/// From which level on userinfo can be signed: clients that want it refuse the plain answer of an older node.
+pub(crate) const SIGNED_USERINFO_SINCE: Level = Level::PEOPLE;
+/// Characters of a name.
+const MAX_NAME: usize = 256;
+/// Bytes of an inline key set.
+const MAX_JWK: usize = 8 * 1024;
+/// Characters of a way to reach somebody: as many as an e-mail address may have (RFC 5321).
+const MAX_CONTACT: usize = 254;
+/// Bytes of all scopes together: they are read with every token request.
+const MAX_SCOPE_BYTES: usize = 64 * 1024;
+const ID_TOKEN_ALG: &str = "id_token_signed_response_alg";
+const USERINFO_ALG: &str = "userinfo_signed_response_alg";
+const FINALISE_FIRST: &str = "it can be set once the cluster's upgrade is finalised: run `woadctl upgrade finalise`";
+
+/// A field has an invalid value. The error names the field and never the value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+#[error("invalid {field}: {why}")]
+pub struct InvalidClient {
+    /// INDIGO's name of the field.
+    pub field: &'static str,
+    /// What the value should be.
+    pub why: &'static str,
+}
+
+impl InvalidClient {
+    pub(crate) const LOCKED: &str = "an administrator has set it: send the current value, or leave it out";
+    pub(crate) const OUTSIDE_SECTOR: &str = "https URLs on the host of the client's pairwise sector";
+
+    /// Whether the value is well-formed, but only an administrator can set it.
+    #[must_use]
+    pub fn needs_administrator(&self) -> bool {
+        [Self::LOCKED, Self::OUTSIDE_SECTOR].contains(&self.why)
+    }
+}
+
+impl Refusal for InvalidClient {
+    fn kind(&self) -> (Class, &'static str) {
+        (Class::Invalid, "invalid-client")
+    }
+
+    fn field(&self) -> Option<&'static str> {
+        Some(self.field)
+    }
+}
+
+// `woad_settings::client_fields!` below calls this with every entry of its list.
+macro_rules! declare {
+    ($(
+        $(#[doc = $help:tt])+
+        #[shown($($_shown:tt)+)]
+        #[stored($_kind:ident $($_repeated:ident)?, tag = $_tag:tt, since = $since:tt, limits = $limits:expr)]
+        $name:ident: $type:ty,
+    )*) => {
+        /// The fields to set, by INDIGO's names; those that are `None` stay. An empty string or list, or zero, unsets; null is
+        /// refused, since it may mean either.
+        #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+        #[serde(deny_unknown_fields, default)]
+        #[expect(missing_docs, reason = "the fields of `Client`, which documents them")]
+        pub struct ClientPatch {
+            #[serde(deserialize_with = "given")]
+            pub client_name: Option<String>,
+            #[serde(deserialize_with = "given")]
+            pub jwks_uri: Option<String>,
+            #[serde(deserialize_with = "given")]
+            pub jwk: Option<String>,
+            #[serde(deserialize_with = "given")]
+            pub contacts: Option<Vec<String>>,
+            #[serde(deserialize_with = "given")]
+            pub grant_types: Option<Vec<String>>,
+            #[serde(deserialize_with = "given")]
+            pub response_types: Option<Vec<String>>,
+            #[serde(deserialize_with = "given")]
+            pub token_endpoint_auth_method: Option<String>,
+            #[serde(deserialize_with = "given")]
+            pub scope: Option<String>,
+            #[serde(deserialize_with = "given")]
+            pub code_challenge_method: Option<String>,
+            #[serde(deserialize_with = "given")]
+            pub id_token_signed_response_alg: Option<String>,
+            #[serde(deserialize_with = "given")]
+            pub userinfo_signed_response_alg: Option<String>,
+            #[serde(deserialize_with = "given")]
+            pub token_endpoint_auth_signing_alg: Option<String>,
+            #[serde(deserialize_with = "given")]
+            pub tls_client_auth_subject_dn: Option<String>,
+            #[serde(deserialize_with = "given")]
+            pub tls_client_auth_san_dns: Option<String>,
+            #[serde(deserialize_with = "given")]
+            pub tls_client_auth_san_uri: Option<String>,
+            #[serde(deserialize_with = "given")]
+            pub tls_client_auth_san_ip: Option<String>,
+            #[serde(deserialize_with = "given")]
+            pub tls_client_auth_san_email: Option<String>,
+            #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+            pub saml_metadata: Option<String>,
+            #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+            pub saml_name_id: Option<String>,
+            #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+            pub saml_attributes: Option<Vec<String>>,
+            #[serde(deserialize_with = "given", skip_serializing_if = "Option::is_none")]
+            pub saml_encrypt: Option<bool>,
+            /// Whether `role_audiences` may list clients that don't exist yet, as in a file that creates them later.
+            #[serde(skip)]
+            pub allows_forward_references: bool,
+            $(
+                $(#[doc = $help])+
+                #[serde(deserialize_with = "given")]
+                pub $name: Option<$type>,
+            )*
+        }
+
+        impl ClientPatch {
+            /// Sets the fields that are stored as they are sent.
+            fn copy_declared(&self, row: &mut Client) {
+                $(set(&mut row.$name, self.$name.as_ref());)*
+            }
+        }
+
+        /// Checks the fields that are stored as they are sent.
+        fn check_declared(row: &Client, realm: &Realm, level: Level) -> Result<(), InvalidClient> {
+            $(
+                $limits(&row.$name, realm).or_else(|why| invalid(stringify!($name), why))?;
+                // Older nodes would answer the client as if it had not set the field.
+                if level < Level($since) && row.$name != <$type>::default() {
+                    return invalid(stringify!($name), FINALISE_FIRST);
+                }
+            )*
+            Ok(())
+        }
+    };
+}
+woad_settings::client_fields!(declare);
+
+const fn invalid<T>(field: &'static str, why: &'static str) -> Result<T, InvalidClient> {
+    Err(InvalidClient { field, why })
+}
+
+fn set<T: Clone>(to: &mut T, from: Option<&T>) {
+    if let Some(value) = from {
+        value.clone_into(to);
+    }
+}
+
+impl ClientPatch {
+    /// Sets the fields and checks the whole record; after an error `row` must not be used.
+    ///
+    /// # Errors
+    /// Inner: the first field at fault. Outer: when the record is corrupt.
+    pub(super) fn apply(
+        &self,
+        row: &mut Client,
+        realm: &Realm,
+        level: Level,
+    ) -> Result<Result<(), InvalidClient>, Abort> {
+        let known_source = row.jwks_uri.clone();
+        self.copy_plain(row);
+        // Earlier releases took addresses from which no node fetches; whoever has one can still change the rest.
+        if row.jwks_uri != known_source && !row.jwks_uri.is_empty() && !uris::is_key_source(&row.jwks_uri) {
+            return Ok(Err(InvalidClient { field: "jwks_uri", why: "an https URL of at most 2048 bytes" }));
+        }
+        if let Err(error) = self
+            .set_kinds(row)
+            .and_then(|()| self.set_saml(row, level))
+            .and_then(|()| self.set_scope(row, realm))
+            .and_then(|()| self.end_legacy_role_access(row, level))
+            .and_then(|()| check(row, realm, level))
+        {
+            return Ok(Err(error));
+        }
+        if level < SIGNED_USERINFO_SINCE && row.userinfo_signed_response_alg != 0 {
+            return Ok(invalid(USERINFO_ALG, FINALISE_FIRST));
+        }
+        if let Err(error) = self.set_proof(row, realm, level)? {
+            return Ok(Err(error));
+        }
+        let algs = [
+            (ID_TOKEN_ALG, self.id_token_signed_response_alg.as_ref().map(|_| row.id_token_alg(realm)).transpose()?),
+            (USERINFO_ALG, self.userinfo_signed_response_alg.as_ref().and(row.userinfo_alg()?)),
+        ];
+        for (field, alg) in algs.into_iter().filter_map(|(field, alg)| Some((field, alg?))) {
+            if let Err(error) = check_alg(field, alg, row, realm, level)? {
+                return Ok(Err(error));
+            }
+        }
+        secret::drop_unused(row)?;
+        Ok(Ok(()))
+    }
+
+    fn copy_plain(&self, row: &mut Client) {
+        self.copy_declared(row);
+        set(&mut row.client_name, self.client_name.as_ref());
+        set(&mut row.jwks_uri, self.jwks_uri.as_ref());
+        set(&mut row.jwk, self.jwk.as_deref().map(key_set::as_read).as_ref());
+        self.replace_keys(row);
+        let contacts = self.contacts.as_ref().map(|all| all.iter().map(|way| text::trimmed(way)));
+        set(
+            &mut row.contacts,
+            contacts.map(|all| all.filter(|way| !way.is_empty()).map(str::to_owned).collect()).as_ref(),
+        );
+    }
+
+    fn set_kinds(&self, row: &mut Client) -> Result<(), InvalidClient> {
+        if let Some(names) = &self.grant_types {
+            let kinds = names.iter().map(|name| GrantType::by_name(name).map(GrantType::stored)).collect();
+            row.grant_types = distinct(kinds, "grant_types")?;
+        }
+        if let Some(names) = &self.response_types {
+            let kinds = names.iter().map(|name| ResponseType::by_name(name).map(ResponseType::stored)).collect();
+            row.response_types = distinct(kinds, "response_types")?;
+        }
+        if let Some(name) = &self.token_endpoint_auth_method {
+            let Some(method) = AuthMethod::by_name(name) else {
+                return invalid("token_endpoint_auth_method", "unknown");
+            };
+            row.token_endpoint_auth_method = method.stored();
+        }
+        if let Some(name) = &self.id_token_signed_response_alg {
+            // The default for clients that register none (OpenID Connect Dynamic Client Registration §2).
+            row.id_token_signed_response_alg = alg(ID_TOKEN_ALG, name)?.unwrap_or(IdTokenAlg::Rs256).stored();
+        }
+        if let Some(name) = &self.userinfo_signed_response_alg {
+            row.userinfo_signed_response_alg = alg(USERINFO_ALG, name)?.map_or(0, IdTokenAlg::stored);
+        }
+        if let Some(name) = &self.code_challenge_method {
+            row.code_challenge_method = match (name.as_str(), CodeChallengeMethod::by_name(name)) {
+                ("", _) => 0,
+                (_, Some(method)) => method.stored(),
+                _ => return invalid("code_challenge_method", "unknown"),
+            };
+        }
+        Ok(())
+    }
+
+    /// Puts a new list of role audiences into force. Sending back the list that a legacy client shows changes nothing.
+    fn end_legacy_role_access(&self, row: &mut Client, level: Level) -> Result<(), InvalidClient> {
+        match self.role_audiences.as_deref().filter(|_| row.has_legacy_role_access()) {
+            None => {}
+            Some([only]) if only == role_audiences::ANY => row.role_audiences.clear(),
+            Some(_) if level < role_audiences::SINCE => return invalid(role_audiences::FIELD, FINALISE_FIRST),
+            Some(_) => row.has_role_audiences = true,
+        }
+        Ok(())
+    }
+
+    fn set_scope(&self, row: &mut Client, realm: &Realm) -> Result<(), InvalidClient> {
+        if let Some(scope) = &self.scope {
+            row.scope = scope_list(scope, &realm.path_scopes)?.to_string();
+        }
+        if let Some(scope) = &self.owner_scope {
+            let is_held =
+                |list: &ScopeList| list.iter().all(|one| row.scope.split(' ').any(|held| held == one.as_str()));
+            let Some(list) = ScopeList::parse(scope).ok().filter(is_held) else {
+                return invalid("owner_scope", "some of the client's scopes, separated by spaces");
+            };
+            row.owner_scope = list.to_string();
+        }
+        Ok(())
+    }
+}
+
+/// An algorithm by its name; `None`: the name is empty.
+fn alg(field: &'static str, name: &str) -> Result<Option<IdTokenAlg>, InvalidClient> {
+    match IdTokenAlg::by_name(name) {
+        None if !name.is_empty() => invalid(field, "RS256, ES256, PS256 or HS256, the latter also with 384 or 512"),
+        alg => Ok(alg),
+    }
+}
+
+/// Whether the realm can sign by this algorithm for the client.
+fn check_alg(
+    field: &'static str,
+    alg: IdTokenAlg,
+    row: &Client,
+    realm: &Realm,
+    level: Level,
+) -> Result<Result<(), InvalidClient>, Abort> {
+    Ok(if matches!(alg, IdTokenAlg::Rs256 | IdTokenAlg::Es256) {
+        Ok(())
+    } else if level < ID_TOKEN_ALGS_SINCE {
+        invalid(field, "RS256 or ES256 until the cluster's upgrade is finalised")
+    } else if alg.needs_secret() && !row.auth_method()?.needs_secret() {
+        invalid(field, "signed by a key: this client has no secret")
+    } else if alg == IdTokenAlg::EdDsa && !realm.id_token_algs()?.contains(&alg) {
+        invalid(field, "another one: an operator has to allow EdDSA in this realm first")
+    } else {
+        Ok(())
+    })
+}
+
+/// The scopes of a client's `scope` field, each in its canonical form. `own` names the realm's own scopes that a path follows.
+pub(super) fn scope_list(scope: &str, own: &[String]) -> Result<ScopeList, InvalidClient> {
+    if scope.len() > MAX_SCOPE_BYTES {
+        return invalid("scope", "at most 64 KiB");
+    }
+    let Ok(list) = ScopeList::parse(scope) else { return invalid("scope", "not a list of scopes") };
+    let canonical = list.iter().map(|scope| canonical(scope, own)).collect::<Result<ScopeList, _>>();
+    canonical.or_else(|_| invalid("scope", "a scope is not well-formed"))
+}
+
+fn distinct(kinds: Option<Vec<i32>>, field: &'static str) -> Result<Vec<i32>, InvalidClient> {
+    let Some(kinds) = kinds else { return invalid(field, "unknown value") };
+    let mut seen = std::collections::BTreeSet::new();
+    Ok(kinds.into_iter().filter(|kind| seen.insert(*kind)).collect())
+}
+
+fn check(row: &Client, realm: &Realm, level: Level) -> Result<(), InvalidClient> {
+    if text::check(&row.client_name, 1, MAX_NAME).is_err() {
+        return invalid("client_name", "1 to 256 visible characters");
+    }
+    check_declared(row, realm, level)?;
+    check_key(row)?;
+    // Most are e-mail addresses, but any way to reach people will do (RFC 7591 §2).
+    if row.contacts.len() > MAX_LIST || !row.contacts.iter().all(|way| text::check(way, 1, MAX_CONTACT).is_ok()) {
+        return invalid("contacts", "at most 100, each of at most 254 visible characters");
+    }
+    if row.grant_types.is_empty() {
+        return invalid("grant_types", "at least one");
+    }
+    // Whoever registered it can still change where people are sent.
+    if row.approved_for_everybody && row.dynamically_registered {
+        return invalid(
+            "approved_for_everybody",
+            "false for a client that was registered: make one for the organisation",
+        );
+    }
+    let redirects = [GrantType::AuthorizationCode, GrantType::Implicit];
+    if redirects.iter().any(|grant| row.may_use(*grant)) && row.redirect_uris.is_empty() {
+        return invalid("redirect_uris", "at least one for this grant");
+    }
+    Ok(())
+}
+
+/// An inline key set is a JWKS, or a single JWK, of public keys.
+fn check_key(row: &Client) -> Result<(), InvalidClient> {
+    if row.jwk.is_empty() {
+        return Ok(());
+    }
+    if !row.jwks_uri.is_empty() {
+        return invalid("jwk", "not together with jwks_uri");
+    }
+    if row.jwk.len() > MAX_JWK {
+        return invalid("jwk", "at most 8 KiB");
+    }
+    let fault = key_set::pem_fault(&row.jwk).or_else(|| key_set::check(&row.jwk).err());
+    fault.map_or(Ok(()), |fault| invalid("jwk", fault.why()))
+}

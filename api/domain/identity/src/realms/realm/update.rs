@@ -1,0 +1,191 @@
+//! Changing a realm.
+
+use raft_store_core::{Abort, Read as _, Revision, Stored, Tx, TxDecision};
+
+use super::create::{MAX_HOSTS, are_different};
+use super::host::HostName;
+use super::issuer::Issuer;
+use super::logo::{self, LogoFault};
+use super::record::{Realm, Realms};
+use super::settings::{SettingFault, SettingsPatch};
+use crate::access::{self, Caller, Right};
+use crate::domain_error::{Class, Refusal};
+use crate::ids::RealmId;
+use crate::references::settings::bind_realm;
+use crate::text::{self, TextFault};
+use crate::{Decided, factor, last_use, refuse};
+
+/// Changes of a realm. Fields that are `None` stay as they are.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct RealmPatch {
+    /// Name shown to users: the organisation's.
+    pub display_name: Option<String>,
+    /// A PNG picture; empty: none.
+    pub logo: Option<Vec<u8>>,
+    /// All host names under which it answers; the issuer's must be among them.
+    pub hosts: Option<Vec<HostName>>,
+    /// How it behaves.
+    pub settings: SettingsPatch,
+}
+
+impl RealmPatch {
+    /// The right that it takes to make these changes. An organisation's administrators look after its name, its looks and its people;
+    /// `woad_settings::realm_settings!` says it for each setting.
+    #[must_use]
+    pub fn right(&self) -> Right {
+        if self.hosts.is_some() { Right::Operate } else { self.settings.right() }
+    }
+}
+
+/// Why a realm was not changed.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum UpdateRealmError {
+    /// There is no such realm.
+    #[error("no such realm")]
+    NotFound,
+    /// Somebody changed it since the revision named.
+    #[error("the realm was changed meanwhile")]
+    Changed,
+    /// The display name.
+    #[error("display name: {0}")]
+    DisplayName(TextFault),
+    /// The logo.
+    #[error("logo: {0}")]
+    Logo(LogoFault),
+    /// No host name, too many, or one twice.
+    #[error("between 1 and {MAX_HOSTS} different host names are needed")]
+    Hosts,
+    /// Another realm answers under one of these names.
+    #[error("another realm answers under one of these host names")]
+    HostTaken,
+    /// The issuer's host is not among the host names, so the issuer's endpoints could not be reached.
+    #[error("the issuer's host is not among the host names")]
+    IssuerHostMissing,
+    /// A setting lies outside its limits.
+    #[error(transparent)]
+    Setting(SettingFault),
+    /// Every administrator would have to add a second factor before they get in again.
+    #[error("no administrator has a second factor yet: one of them has to add one first, on their account page")]
+    ShutsOutAdministrators,
+}
+
+impl Refusal for UpdateRealmError {
+    fn kind(&self) -> (Class, &'static str) {
+        match self {
+            Self::NotFound => (Class::NotFound, "no-such-realm"),
+            Self::Changed => (Class::Changed, "changed"),
+            Self::HostTaken => (Class::Taken, "host-taken"),
+            Self::ShutsOutAdministrators => (Class::Conflict, "last-administrator"),
+            Self::DisplayName(_) | Self::Logo(_) | Self::Setting(_) | Self::Hosts | Self::IssuerHostMissing => {
+                (Class::Invalid, "invalid-realm")
+            }
+        }
+    }
+}
+
+/// Changes a realm. `Revision::UNCOMMITTED` in the answer means that this transaction wrote the realm: its revision is then
+/// the commit's.
+///
+/// # Errors
+/// Inner: see [`UpdateRealmError`]; nothing is written then.
+pub fn update(
+    tx: &mut Tx<'_>,
+    realm: &RealmId,
+    patch: &RealmPatch,
+    if_revision: Option<Revision>,
+    caller: &Caller,
+) -> Decided<Stored<Realms>, UpdateRealmError> {
+    let allowed = access::may(tx, realm, caller, patch.right())?;
+    let Some(stored) = super::get(tx, realm)? else { return refuse(UpdateRealmError::NotFound) };
+    if if_revision.is_some_and(|revision| revision != stored.revision) {
+        return refuse(UpdateRealmError::Changed);
+    }
+    let mut row = stored.row.clone();
+    let mut changed: Vec<&str> = Vec::new();
+    if let Some(name) = &patch.display_name {
+        if let Err(fault) = text::check(name, 0, super::create::MAX_DISPLAY_NAME) {
+            return refuse(UpdateRealmError::DisplayName(fault));
+        }
+        if row.display_name != *name {
+            changed.push("display_name");
+            row.display_name.clone_from(name);
+        }
+    }
+    if let Some(hosts) = &patch.hosts {
+        if !are_different(hosts) {
+            return refuse(UpdateRealmError::Hosts);
+        }
+        if !Issuer::parse(&row.issuer).is_ok_and(|issuer| hosts.contains(issuer.host())) {
+            return refuse(UpdateRealmError::IssuerHostMissing);
+        }
+        let hosts: Vec<String> = hosts.iter().map(|host| host.as_str().to_owned()).collect();
+        if row.hosts != hosts {
+            changed.push("hosts");
+            row.hosts = hosts;
+        }
+    }
+    let old = stored.row.settings()?;
+    let settings = match patch.settings.over(old.clone()) {
+        Ok(settings) => settings,
+        Err(fault) => return refuse(UpdateRealmError::Setting(fault)),
+    };
+    if let Some(fault) =
+        settings.fault().or_else(|| settings.fault_at(&row.hosts)).or_else(|| settings.fault_below(tx.level()))
+    {
+        return refuse(UpdateRealmError::Setting(fault));
+    }
+    if settings != old {
+        changed.push("settings");
+        settings.write_to(&mut row);
+        bind_realm(tx, realm, &mut row)?;
+        if let Err(error) = check_factor_rules(tx, &stored, &row)? {
+            return refuse(error);
+        }
+        last_use::begins(tx, realm, &old, &settings)?;
+    }
+    let logo = match &patch.logo {
+        Some(png) => match logo::set(tx, realm, png)? {
+            Ok(changed) => changed,
+            Err(fault) => return refuse(UpdateRealmError::Logo(fault)),
+        },
+        None => false,
+    };
+    if row == stored.row && !logo {
+        return Ok(TxDecision::NoWrite(Ok(stored)));
+    }
+    let answer = if row == stored.row {
+        stored
+    } else {
+        // The issuer stays, so only a host name can be taken.
+        if tx.put::<Realms>(realm.clone(), row.clone())?.is_err() {
+            return refuse(UpdateRealmError::HostTaken);
+        }
+        Stored::uncommitted(realm.clone(), row)
+    };
+    if logo {
+        changed.push("logo");
+    }
+    allowed.record(tx, "realm.update", realm.as_str(), serde_json::json!({ "fields": changed }))?;
+    Ok(TxDecision::Commit(Ok(answer)))
+}
+
+/// Checks new MFA rules.
+fn check_factor_rules(
+    tx: &Tx<'_>,
+    before: &Stored<Realms>,
+    row: &Realm,
+) -> Result<Result<(), UpdateRealmError>, Abort> {
+    if row.second_factor_groups != before.row.second_factor_groups {
+        let (_, unknown) = row.second_factor_groups().find(tx, &before.key)?;
+        if let Some(word) = unknown.first() {
+            let must = format!("groups that exist, and there is no {word}");
+            return Ok(Err(UpdateRealmError::Setting(SettingFault { name: "second_factor_groups", must })));
+        }
+    }
+    let are_new = row.second_factor_for != before.row.second_factor_for
+        || row.second_factor_groups != before.row.second_factor_groups;
+    // Where they are shut out already, a rule may be the way back.
+    let shuts_out = |rules: &Realm| factor::shuts_out_administrators(tx, &before.key, rules);
+    let is_refused = are_new && shuts_out(row)? && !shuts_out(&before.row)?;
+    Ok(if is_refused { Err(UpdateRealmError::ShutsOutAdministrators) } else { Ok(()) })
+}

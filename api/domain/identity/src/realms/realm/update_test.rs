@@ -1,0 +1,251 @@
+use prost::Message;
+use raft_store_core::{Level, Revision, Stored};
+use woad_settings::{REALM_SETTINGS, Value};
+
+use super::*;
+use crate::golden::{compare, hex};
+use crate::group::{self, NewGroup};
+use crate::ids::GroupId;
+use crate::testing::{World, root, vo};
+use crate::token::Profile;
+
+/// The beginning of a PNG file of this width and height.
+fn png(width: u32, height: u32) -> Vec<u8> {
+    let mut png = b"\x89PNG\r\n\x1a\n\0\0\0\x0dIHDR".to_vec();
+    png.extend_from_slice(&width.to_be_bytes());
+    png.extend_from_slice(&height.to_be_bytes());
+    png
+}
+
+fn patched(world: &World, patch: &RealmPatch) -> Result<Stored<Realms>, UpdateRealmError> {
+    world.decided(|tx| update(tx, &vo(), patch, None, &root()))
+}
+
+fn set(settings: SettingsPatch) -> RealmPatch {
+    RealmPatch { settings, ..RealmPatch::default() }
+}
+
+#[test]
+fn what_is_named_changes_and_the_rest_stays() {
+    let world = World::new();
+    let before = world.realm();
+    let patch = RealmPatch {
+        display_name: Some("An organisation".into()),
+        ..set(SettingsPatch {
+            default_profile: Some("wlcg".into()),
+            session_idle_seconds: Some(60),
+            ..SettingsPatch::default()
+        })
+    };
+    let changed = patched(&world, &patch).unwrap();
+    assert_eq!(changed.revision, Revision::UNCOMMITTED);
+    let after = world.realm();
+    assert_eq!(after.row, changed.row);
+    let expected =
+        Settings { default_profile: Profile::Wlcg, session_idle_seconds: 60, ..before.row.settings().unwrap() };
+    assert_eq!(after.row.settings().unwrap(), expected);
+    assert_eq!((after.row.display_name.as_str(), &after.row.issuer), ("An organisation", &before.row.issuer));
+    let revision = world.revision();
+    assert_eq!(patched(&world, &patch).unwrap(), after, "nothing to do");
+    assert_eq!(world.revision(), revision);
+    let events = world.events();
+    assert_eq!(events.last().unwrap()["changes"].to_string(), r#"{"fields":["display_name","settings"]}"#);
+}
+
+#[test]
+fn every_setting_goes_into_the_record_and_comes_out_again() {
+    let world = World::new();
+    assert_eq!(world.realm().row.settings().unwrap(), Settings::default());
+    let group = NewGroup { id: GroupId([1; 16]), name: "shifters".into(), ..NewGroup::default() };
+    world.decided(|tx| group::create(tx, &vo(), &group, &root())).unwrap();
+    let all = SettingsPatch {
+        access_token_alg: Some("RS256".into()),
+        grace_ms: Some(1),
+        default_profile: Some("wlcg".into()),
+        include_nbf: Some(true),
+        nbf_offset_seconds: Some(2),
+        jwks_max_age_seconds: Some(3),
+        access_token_seconds: Some(4),
+        max_access_token_seconds: Some(5),
+        email_unique: Some(false),
+        password_min_length: Some(15),
+        password_pattern: Some("[a-z]+".into()),
+        session_idle_seconds: Some(6),
+        session_absolute_seconds: Some(7),
+        refresh_token_seconds: Some(8),
+        id_token_seconds: Some(9),
+        include_authn_info: Some(true),
+        support_url: Some("https://help.example/".into()),
+        support_mail: Some("help@help.example".into()),
+        privacy_url: Some("https://privacy.example/".into()),
+        certificate_host: Some("vo.example.org".into()),
+        client_registration: Some("anyone".into()),
+        registration_scopes: Some("storage.read:/ compute.read".into()),
+        affiliation_scope: Some("lab.example".into()),
+        entitlement_namespace: Some("urn:geant:lab.example".into()),
+        client_requests_per_minute: Some(600),
+        person_tokens_per_minute: Some(60),
+        scim_include: Some("authorities attribute:nickname".into()),
+        hide_statistics: Some(true),
+        registration: Some("approval".into()),
+        registration_groups: Some("cms, cms/analysis".into()),
+        default_groups: Some("everybody".into()),
+        membership_days: Some(365),
+        end_grace_days: Some(7),
+        removal_days: Some(23),
+        unused_account_days: Some(400),
+        unused_client_days: Some(200),
+        requests_mail: Some("join@example.org".into()),
+        mail_language: Some("de".into()),
+        profile_fields: Some("affiliation=mandatory notes=hidden".into()),
+        editable_fields: Some("name attribute:orcid".into()),
+        cluster_health: Some(true),
+        second_factor_for: Some("everybody".into()),
+        second_factor_groups: Some(group.id.to_string()),
+        passwords_for_administrators_only: Some(true),
+        hide_password_form: Some(true),
+        federation_anchors: Some("https://anchor.example".into()),
+        federation_required_marks: Some("https://refeds.org/sirtfi".into()),
+        federation_authorities: Some("https://superior.example".into()),
+        federation_trust_marks: Some("e30.eyJ0cnVzdF9tYXJrX3R5cGUiOiJhIn0.AA".into()),
+    };
+    let row = patched(&world, &set(all.clone())).unwrap().row;
+    let settings = row.settings().unwrap();
+    assert_eq!(settings, all.over(Settings::default()).unwrap());
+    assert_eq!(SettingsPatch::from(&settings), all);
+    compare("realm-settings.txt", &format!("{}\n", hex(&row.encode_to_vec())));
+}
+
+#[test]
+fn the_list_of_settings_says_what_the_api_takes() {
+    let usual = serde_json::to_value(SettingsPatch::from(&Settings::default())).unwrap();
+    assert_eq!(usual.as_object().unwrap().len(), REALM_SETTINGS.len());
+    for setting in REALM_SETTINGS {
+        let value = &usual[setting.name];
+        let fits = match setting.value {
+            Value::Switch => value.is_boolean(),
+            Value::Number | Value::Seconds | Value::Milliseconds => value.is_u64(),
+            Value::Text(_) => value.is_string(),
+            Value::Texts(_) => value.is_array(),
+        };
+        assert!(fits, "{}: {value}", setting.name);
+    }
+}
+
+#[test]
+fn a_realm_from_before_a_setting_has_its_default() {
+    let first_release = Realm { access_token_alg: 1, default_profile: 1, ..Realm::default() };
+    assert_eq!(first_release.settings().unwrap().fault_below(Level::FIRST), None);
+}
+
+#[test]
+fn settings_outside_their_limits_are_refused() {
+    let world = World::new();
+    let before = world.revision();
+    let none = SettingsPatch::default;
+    let cases = [
+        ("access_token_alg", SettingsPatch { access_token_alg: Some("EdDSA".into()), ..none() }),
+        ("grace_ms", SettingsPatch { grace_ms: Some(60_001), ..none() }),
+        ("password_min_length", SettingsPatch { password_min_length: Some(7), ..none() }),
+        ("password_min_length", SettingsPatch { password_min_length: Some(65), ..none() }),
+        ("password_pattern", SettingsPatch { password_pattern: Some("(".into()), ..none() }),
+        ("scim_include", SettingsPatch { scim_include: Some("passwords".into()), ..none() }),
+        ("password_pattern", SettingsPatch { password_pattern: Some("a)|(b".into()), ..none() }),
+        ("password_pattern", SettingsPatch { password_pattern: Some("x".repeat(513)), ..none() }),
+        ("password_pattern", SettingsPatch { password_pattern: Some("((x{100}){100}){100}".into()), ..none() }),
+        ("session_absolute_seconds", SettingsPatch { session_absolute_seconds: Some(0), ..none() }),
+        ("session_idle_seconds", SettingsPatch { session_idle_seconds: Some(0), ..none() }),
+        ("session_idle_seconds", SettingsPatch { session_absolute_seconds: Some(60), ..none() }),
+        ("refresh_token_seconds", SettingsPatch { refresh_token_seconds: Some(34_560_001), ..none() }),
+        ("unused_account_days", SettingsPatch { unused_account_days: Some(29), ..none() }),
+        ("id_token_seconds", SettingsPatch { id_token_seconds: Some(0), ..none() }),
+        ("support_url", SettingsPatch { support_url: Some("javascript:alert(1)".into()), ..none() }),
+        ("support_mail", SettingsPatch { support_mail: Some("nobody".into()), ..none() }),
+        ("registration_scopes", SettingsPatch { registration_scopes: Some("iam:admin.read".into()), ..none() }),
+        ("registration_scopes", SettingsPatch { registration_scopes: Some("openid ssh-keys".into()), ..none() }),
+        ("registration_scopes", SettingsPatch { registration_scopes: Some("storage.read".into()), ..none() }),
+        ("registration_scopes", SettingsPatch { registration_scopes: Some("x ".repeat(2000)), ..none() }),
+    ];
+    for (name, settings) in cases {
+        match patched(&world, &set(settings)) {
+            Err(UpdateRealmError::Setting(fault)) => assert_eq!(fault.name, name),
+            other => panic!("{name}: {other:?}"),
+        }
+    }
+    let name = RealmPatch { display_name: Some("a\u{202e}b".into()), ..RealmPatch::default() };
+    assert!(matches!(patched(&world, &name), Err(UpdateRealmError::DisplayName(_))));
+    assert_eq!(world.revision(), before);
+}
+
+#[test]
+fn a_logo_is_a_small_png() {
+    let world = World::new();
+    let stored = || world.store.look(|view| logo(view, &vo())).unwrap().map(|stored| stored.row.png);
+    let with = |png: &[u8]| RealmPatch { logo: Some(png.to_vec()), ..RealmPatch::default() };
+    let picture = png(64, 64);
+    let (realm, before) = (world.realm(), world.revision());
+    assert_eq!(patched(&world, &with(&picture)).unwrap(), realm, "the realm's own record stays");
+    assert_eq!(stored().as_ref(), Some(&picture));
+    assert_ne!(world.revision(), before);
+    let before = world.revision();
+    patched(&world, &with(&picture)).unwrap();
+    assert_eq!(world.revision(), before, "nothing to do");
+    let (mut large, short) = (png(64, 64), &picture[..20]);
+    large.resize(MAX_LOGO_BYTES + 1, 0);
+    for (bad, why) in [
+        (&b"<svg/>"[..], LogoFault::NotPng),
+        (b"GIF89a", LogoFault::NotPng),
+        (short, LogoFault::NotPng),
+        (&large, LogoFault::TooLarge),
+        (&png(0, 64), LogoFault::Side),
+        (&png(64, MAX_LOGO_SIDE + 1), LogoFault::Side),
+    ] {
+        assert_eq!(patched(&world, &with(bad)), Err(UpdateRealmError::Logo(why)));
+    }
+    patched(&world, &with(b"")).unwrap();
+    assert_eq!(stored(), None);
+}
+
+#[test]
+fn a_revision_that_is_old_is_told() {
+    let world = World::new();
+    let realm = world.realm();
+    let patch = |name: &str| RealmPatch { display_name: Some(name.into()), ..RealmPatch::default() };
+    let at = |name: &str| world.decided(|tx| update(tx, &vo(), &patch(name), Some(realm.revision), &root()));
+    at("one").unwrap();
+    assert_eq!(at("two"), Err(UpdateRealmError::Changed));
+    let nowhere = crate::ids::RealmId::parse("nowhere").unwrap();
+    let missing = world.decided(|tx| update(tx, &nowhere, &patch("x"), None, &root()));
+    assert_eq!(missing, Err(UpdateRealmError::NotFound));
+}
+
+#[test]
+fn host_names_are_replaced_and_the_issuers_stays() {
+    let world = World::new();
+    let hosts = |names: &[&str]| {
+        let hosts = names.iter().map(|name| HostName::parse(name).unwrap()).collect();
+        RealmPatch { hosts: Some(hosts), ..RealmPatch::default() }
+    };
+    let own = world.realm().row.hosts[0].clone();
+    let with_port = format!("{own}:8444");
+    let changed = patched(&world, &hosts(&[&own, &with_port])).unwrap();
+    assert_eq!(changed.row.hosts, [own.clone(), with_port.clone()]);
+    let found = |host: &str| world.store.look(|view| by_host(view, &HostName::parse(host).unwrap())).unwrap();
+    assert_eq!(found(&with_port).unwrap().key, vo());
+    assert_eq!(patched(&world, &hosts(&[&with_port])), Err(UpdateRealmError::IssuerHostMissing));
+    for bad in [&[][..], &[&own, &own]] {
+        let bad: Vec<&str> = bad.iter().map(|host: &&String| host.as_str()).collect();
+        assert_eq!(patched(&world, &hosts(&bad)), Err(UpdateRealmError::Hosts));
+    }
+    patched(&world, &hosts(&[&own])).unwrap();
+    assert!(found(&with_port).is_none());
+}
+
+#[test]
+fn what_older_nodes_would_lose_is_set_once_the_upgrade_is_finalised() {
+    let settings = Settings { support_mail: "help@example.org".into(), ..Settings::default() };
+    let fault = settings.fault_below(Level::FIRST).unwrap();
+    assert_eq!(fault.to_string(), "support_mail must be left out until the cluster's upgrade is finalised");
+    assert_eq!(settings.fault_below(Level(2)), None);
+    assert_eq!(Settings::default().fault_below(Level::FIRST), None);
+}

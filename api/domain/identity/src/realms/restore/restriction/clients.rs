@@ -1,0 +1,78 @@
+//! Changes of clients that narrow access.
+
+use super::{Comparison, ComparisonResult, Narrowing, joined};
+use crate::client::{Client, Clients};
+use crate::restore::diff::RowChange;
+use crate::restore::kind::Kind;
+use crate::restore::withdrawal::Object;
+
+/// Fields that only describe a client, and lists that are compared by their entries. Any other field counts.
+const NOT_COMPARED: [&str; 6] =
+    ["client_description", "client_uri", "tos_uri", "policy_uri", "redirect_uris", "post_logout_redirect_uris"];
+
+// `woad_settings::client_fields!` below calls this with every entry of its list.
+macro_rules! declare {
+    ($($(#[$($_attribute:tt)+])+ $name:ident: $_type:ty,)*) => {
+        fn changed_fields(before: &Client, after: &Client) -> Vec<(bool, &'static str)> {
+            vec![$((before.$name != after.$name, stringify!($name))),*]
+        }
+    };
+}
+woad_settings::client_fields!(declare);
+
+fn removed<'a>(what: &str, before: impl IntoIterator<Item = &'a str>, after: &[&str]) -> (bool, String) {
+    let gone: Vec<&str> = before.into_iter().filter(|one| !after.contains(one)).collect();
+    (!gone.is_empty(), format!("{what} removed: {}", gone.join(" ")))
+}
+
+fn redirect_uris(client: &Client) -> Vec<&str> {
+    client.redirect_uris.iter().chain(&client.post_logout_redirect_uris).map(String::as_str).collect()
+}
+
+fn changes(before: &Client, after: &Client) -> Option<String> {
+    let has_lost = |before: &[i32], after: &[i32]| before.iter().any(|one| !after.contains(one));
+    let anchor = |client: &Client| client.trust.as_ref().map(|trust| trust.anchor.clone());
+    let mut fields = changed_fields(before, after);
+    fields.extend([
+        (has_lost(&before.grant_types, &after.grant_types), "grant_types"),
+        (has_lost(&before.response_types, &after.response_types), "response_types"),
+        (before.code_challenge_method != after.code_challenge_method, "code_challenge_method"),
+        (
+            before.token_endpoint_auth_signing_alg != after.token_endpoint_auth_signing_alg,
+            "token_endpoint_auth_signing_alg",
+        ),
+        (
+            before.has_legacy_role_access() && !after.has_legacy_role_access() && after.role_audiences.is_empty(),
+            "role_audiences",
+        ),
+        (before.saml != after.saml, "SAML settings"),
+        (anchor(before) != anchor(after), "trust anchor"),
+    ]);
+    fields.retain(|(differs, name)| *differs && !NOT_COMPARED.contains(name));
+    let names: Vec<&str> = fields.iter().map(|(_, name)| *name).collect();
+    joined([
+        removed("scopes", before.scope.split_whitespace(), &after.scope.split_whitespace().collect::<Vec<_>>()),
+        removed("redirect URIs", redirect_uris(before), &redirect_uris(after)),
+        (!names.is_empty(), format!("changed: {}", names.join(", "))),
+    ])
+}
+
+#[expect(clippy::unnecessary_wraps, reason = "every comparator has the same signature")]
+pub(crate) fn client(states: &Comparison<'_>, change: &RowChange<Clients>) -> ComparisonResult {
+    let (realm, id) = &change.key;
+    let is_reverted = |kind| !states.is_withdrawn(kind, realm, &Object::Client(id.clone()));
+    let what = match (&change.before, &change.after) {
+        (None, _) => None,
+        (Some(_), None) => is_reverted(Kind::ClientDeletion).then(|| "removed".to_owned()),
+        (Some(before), Some(after)) => {
+            let is_disabled = before.active && !after.active && is_reverted(Kind::ClientSuspension);
+            let settings = changes(before, after);
+            joined([
+                (is_disabled, "disabled"),
+                (before.created_ms != after.created_ms, "replaced by a new client with the same id"),
+                (settings.is_some(), settings.as_deref().unwrap_or_default()),
+            ])
+        }
+    };
+    Ok(what.map(|what| Narrowing::new(format!("client {id}: {what}"))))
+}

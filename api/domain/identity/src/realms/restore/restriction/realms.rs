@@ -1,0 +1,91 @@
+//! Changes of settings, identity sources, VOs and event subscriptions that may narrow access.
+#![expect(clippy::unnecessary_wraps, reason = "every comparator has the same signature")]
+
+use super::{Comparison, ComparisonResult, Narrowing, joined, verb};
+use crate::idm::{IdentityManager, IdentityManagers, Institutes};
+use crate::realm::{Realm, Realms};
+use crate::receiver::Receivers;
+use crate::restore::diff::RowChange;
+use crate::settings::{NewestSettings, SettingsVersion};
+use crate::voms::{Vo, Vos};
+
+/// Settings on which no access depends. Any other setting counts.
+const NOT_COMPARED: [&str; 4] = ["support_url", "support_mail", "privacy_url", "mail_language"];
+
+// `woad_settings::realm_settings!` below calls this with every entry of its list.
+macro_rules! declare {
+    ($($(#[$($_attribute:tt)+])+ $name:ident: $_type:ty = $_default:expr,)*) => {
+        fn changed_settings(before: &Realm, after: &Realm) -> Vec<(bool, &'static str)> {
+            vec![$((before.$name != after.$name, stringify!($name))),*]
+        }
+    };
+}
+woad_settings::realm_settings!(declare);
+
+pub(crate) fn realm(_: &Comparison<'_>, change: &RowChange<Realms>) -> ComparisonResult {
+    let (Some(before), Some(after)) = (&change.before, &change.after) else { return Ok(None) };
+    let mut settings = changed_settings(before, after);
+    settings.extend([
+        (before.issuer != after.issuer, "issuer"),
+        (before.hosts.iter().any(|host| !after.hosts.contains(host)), "hosts"),
+        (after.rules.is_some() && before.rules != after.rules, "terms of the acceptable use policy"),
+    ]);
+    settings.retain(|(_, name)| !NOT_COMPARED.contains(name));
+    Ok(joined(settings).map(|names| Narrowing::new(format!("settings changed: {names}"))))
+}
+
+/// The schedule of backups decides where copies of all data go, and who can open them.
+pub(crate) fn cluster_settings(_: &Comparison<'_>, change: &RowChange<NewestSettings>) -> ComparisonResult {
+    let schedule = |row: &Option<SettingsVersion>| {
+        row.as_ref().map(SettingsVersion::settings).transpose().map(|all| all.and_then(|all| all.backup))
+    };
+    let (Some(before), after) = (schedule(&change.before)?, schedule(&change.after)?) else { return Ok(None) };
+    let after = after.unwrap_or_default();
+    let parts = [
+        (before.to != after.to, "backup.to was changed"),
+        (
+            before.recipients.iter().any(|key| !after.recipients.contains(key)),
+            "a key was removed from backup.recipients",
+        ),
+    ];
+    Ok(joined(parts).map(Narrowing::new))
+}
+
+pub(crate) fn identity_source(_: &Comparison<'_>, change: &RowChange<IdentityManagers>) -> ComparisonResult {
+    let effect = |row: &IdentityManager| IdentityManager { modified_ms: 0, ..row.clone() };
+    let (before, after) = (change.before.as_ref().map(effect), change.after.as_ref().map(effect));
+    let verb = verb(before.as_ref(), after.as_ref()).filter(|_| before.is_some());
+    Ok(verb.map(|verb| Narrowing::new(format!("identity source {}: {verb}", change.key.1))))
+}
+
+pub(crate) fn saml_idp(_: &Comparison<'_>, change: &RowChange<Institutes>) -> ComparisonResult {
+    let Some(before) = &change.before else { return Ok(None) };
+    let what = match &change.after {
+        None => Some("removed from the metadata".to_owned()),
+        Some(after) => joined([
+            (before.certificates.iter().any(|one| !after.certificates.contains(one)), "a certificate was removed"),
+            (before.scopes.iter().any(|one| !after.scopes.contains(one)), "a scope was removed"),
+            (before.categories.iter().any(|one| !after.categories.contains(one)), "an entity category was removed"),
+        ]),
+    };
+    Ok(what.map(|what| Narrowing::new(format!("SAML identity provider {}: {what}", before.entity_id))))
+}
+
+pub(crate) fn vo(_: &Comparison<'_>, change: &RowChange<Vos>) -> ComparisonResult {
+    let effect = |row: &Vo| Vo { modified_ms: 0, ..row.clone() };
+    let (before, after) = (change.before.as_ref().map(effect), change.after.as_ref().map(effect));
+    let verb = verb(before.as_ref(), after.as_ref()).filter(|_| before.is_some());
+    Ok(verb.map(|verb| Narrowing::new(format!("VO {}: {verb}", change.key.1))))
+}
+
+/// A SCIM target that the restored cluster does not know keeps its accounts, and nothing will ever deactivate them.
+pub(crate) fn subscription(_: &Comparison<'_>, change: &RowChange<Receivers>) -> ComparisonResult {
+    let (before, after) = (change.before.as_ref(), change.after.as_ref());
+    let is_forgotten = after.is_some_and(|new| {
+        new.kind == "scim" && before.is_none_or(|old| (old.created_ms, &old.url) != (new.created_ms, &new.url))
+    });
+    let Some(verb) = verb(before, after).filter(|_| before.is_some() || is_forgotten) else { return Ok(None) };
+    let accounts =
+        if is_forgotten { "; the accounts that it has created since stay active at the SCIM target" } else { "" };
+    Ok(Some(Narrowing::new(format!("event subscription {}: {verb}{accounts}", change.key.1))))
+}

@@ -1,0 +1,85 @@
+//! Binds stored group names to ids: those from release 0.3, and those that were set before their group existed.
+//!
+//! Binding changes nothing that administrators see, so it writes no audit event.
+
+use raft_store_core::{Abort, Read as _, Stored, Tx, TxDecision};
+use woad_settings::idm::GROUP_PARENT;
+
+use super::declarations::TargetKind;
+use super::find::by_kind;
+use super::reference::{Reference, ReferrerKind as Kind, Target};
+use super::settings::{bind_realm, bind_source};
+use crate::idm::IdentityManagers;
+use crate::ids::{ClientId, ManagerId, RealmId};
+use crate::policy_set::{BINDINGS_SINCE, GroupNamesChanged, PolicySets, PolicyVersions};
+use crate::realm::Realms;
+use crate::{idm, policy_set, realm};
+
+fn bind_version(tx: &mut Tx<'_>, mut version: Stored<PolicyVersions>) -> Result<(), Abort> {
+    version.row.bindings = policy_set::bindings(tx.unguarded(), &version)?;
+    for bindings in version.row.bindings.values_mut() {
+        bindings.bind(tx.unguarded(), &version.key.0)?;
+    }
+    tx.put::<PolicyVersions>(version.key, version.row).map(drop)
+}
+
+/// Whether a reference by name can be bound now.
+pub(super) fn can_bind(tx: &Tx<'_>, reference: &Reference) -> bool {
+    match reference.kind {
+        Kind::RealmSetting => true,
+        Kind::IdentitySource | Kind::CedarPolicies => tx.level() >= BINDINGS_SINCE,
+        _ => false,
+    }
+}
+
+/// Binds all names in the record that holds a reference.
+pub(super) fn bind(tx: &mut Tx<'_>, realm: &RealmId, reference: &Reference) -> Result<(), Abort> {
+    tx.marker::<GroupNamesChanged>(realm)?;
+    let missing = || Abort::corrupt("referrer");
+    // No write here changes a unique index, so none fails with `Taken`.
+    match reference.kind {
+        Kind::RealmSetting => {
+            let mut stored = realm::get(tx, realm)?.ok_or_else(missing)?;
+            bind_realm(tx.unguarded(), realm, &mut stored.row)?;
+            tx.put::<Realms>(stored.key, stored.row).map(drop)
+        }
+        Kind::IdentitySource => {
+            let id = ManagerId::parse(&reference.name).map_err(|_| missing())?;
+            let mut stored = idm::get(tx, realm, &id)?.ok_or_else(missing)?;
+            bind_source(tx, realm, &mut stored.row.settings)?;
+            tx.put::<IdentityManagers>(stored.key, stored.row).map(drop)
+        }
+        Kind::CedarPolicies => {
+            let client = ClientId::parse(&reference.name).map_err(|_| missing())?;
+            let set = tx.get::<PolicySets>(&(realm.clone(), client.clone()))?.ok_or_else(missing)?;
+            bind_version(tx, tx.get::<PolicyVersions>(&(realm.clone(), client, set.row.version))?.ok_or_else(missing)?)
+        }
+        _ => Ok(()),
+    }
+}
+
+/// Binds the names in one record of a realm. Returns `false` if none is left.
+///
+/// # Errors
+/// When storage fails.
+pub fn migrate_step(tx: &mut Tx<'_>, realm: &RealmId) -> Result<TxDecision<bool>, Abort> {
+    if tx.level() < BINDINGS_SINCE {
+        return Ok(TxDecision::NoWrite(false));
+    }
+    let versions = tx.unguarded().scan::<PolicyVersions>(realm, None, usize::MAX)?;
+    if let Some(version) = versions.into_iter().find(|version| version.row.bindings.len() != version.row.files.len()) {
+        tx.marker::<GroupNamesChanged>(realm)?;
+        return bind_version(tx, version).map(|()| TxDecision::Commit(true));
+    }
+    for reference in by_kind(tx, realm, TargetKind::Group)? {
+        // Writing a source interrupts its synchronisation, which may just have created the parent group. A rename binds that.
+        if matches!(reference.target, Target::GroupName(_))
+            && reference.field != GROUP_PARENT.name
+            && can_bind(tx, &reference)
+            && reference.group(tx.unguarded(), realm)?.is_some()
+        {
+            return bind(tx, realm, &reference).map(|()| TxDecision::Commit(true));
+        }
+    }
+    Ok(TxDecision::NoWrite(false))
+}

@@ -1,0 +1,145 @@
+//! Keeps references intact when a group gets another full name.
+
+use std::collections::BTreeSet;
+
+use raft_store_core::{Abort, Read, Stored, Tx};
+use woad_settings::idm::{GROUP_PARENT, SCIM};
+
+use super::cascade::invalidate_compiled_policies;
+use super::declarations::TargetKind;
+use super::find::by_kind;
+use super::migrate::{bind, can_bind};
+use super::reference::{Reference, ReferrerKind as Kind, Referrers, Target};
+use crate::access::{self, Caller};
+use crate::domain_error::{Class, Refusal};
+use crate::group::{Group, Groups};
+use crate::ids::{GroupId, ManagerId, RealmId};
+use crate::policy_set::{BINDINGS_SINCE, GroupNamesChanged};
+use crate::text::fold;
+use crate::{group, idm};
+
+/// The reason why a group cannot get or lose a name.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum GroupNameError {
+    /// A VO or an identity source finds the group by its name.
+    #[error("the group cannot be renamed or moved, because its name identifies it for {0}")]
+    Locked(Referrers),
+    /// Nodes of release 0.3 find the group by its name.
+    #[error("the group's name is used by {0}: run `woadctl upgrade finalise` before renaming or moving it")]
+    NotMigrated(Referrers),
+    /// The group would inherit an unresolved reference.
+    #[error("a setting or policy refers to a missing group of this name, so only an administrator can use the name")]
+    Reserved,
+    /// Applications may pass the group's name in decision requests.
+    #[error("a Cedar policy names this group or a subgroup, so only an administrator can rename or move it")]
+    NamedByPolicy,
+    /// Settings and files accept a name or an id, and would confuse the two groups.
+    #[error("the name of a top-level group cannot be the id of another group")]
+    SameAsId,
+}
+
+impl Refusal for GroupNameError {
+    fn kind(&self) -> (Class, &'static str) {
+        match self {
+            Self::Locked(_) | Self::NamedByPolicy => (Class::Conflict, "in-use"),
+            Self::NotMigrated(_) => (Class::Conflict, "upgrade-not-finalised"),
+            Self::Reserved | Self::SameAsId => (Class::Conflict, "name-reserved"),
+        }
+    }
+}
+
+/// The segments of a full name, as they are compared.
+fn folded(name: &str) -> Vec<String> {
+    name.split('/').map(fold::group_name).collect()
+}
+
+/// Whether an unresolved reference has the full name of `new`, or a name below it, and the caller may not resolve it.
+pub(crate) fn is_reserved(read: &impl Read, realm: &RealmId, new: &Group, caller: &Caller) -> Result<bool, Abort> {
+    if access::can_resolve_references(read, realm, caller)? {
+        return Ok(false);
+    }
+    let parent = new.parent().map(|id| group::full_name(read, realm, id)).transpose()?.flatten();
+    let path = folded(&parent.map_or_else(|| new.name.clone(), |parent| format!("{parent}/{}", new.name)));
+    for reference in by_kind(read, realm, TargetKind::Group)?.iter().filter(|reference| reference.kind != Kind::Vo) {
+        if let Target::GroupName(name) = &reference.target
+            && folded(name).starts_with(&path)
+            && reference.group(read.unguarded(), realm)?.is_none()
+        {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// Whether the full name of the group `id` would be the id of another group.
+pub(crate) fn is_other_groups_id(read: &impl Read, realm: &RealmId, id: GroupId, new: &Group) -> Result<bool, Abort> {
+    match GroupId::parse(&new.name) {
+        Ok(other) if other != id && new.parent().is_none() => Ok(group::get(read, realm, other)?.is_some()),
+        _ => Ok(false),
+    }
+}
+
+/// The identity source that would create the group again under its old name. One that uses SCIM knows its groups by id.
+fn naming_source(read: &impl Read, group: &Stored<Groups>) -> Result<Option<Reference>, Abort> {
+    let source = ManagerId::parse(&group.row.manager).map_or(Ok(None), |id| idm::get(read, &group.key.0, &id))?;
+    let by_name = source.filter(|source| source.row.settings.get(SCIM.name).is_none_or(|value| value != "true"));
+    Ok(by_name.map(|source| Reference::new(Kind::IdentitySource, &source.key.1, "", Target::Group(group.key.1))))
+}
+
+/// Makes every reference to a group or its subgroups follow the group to the name and parent of `new`. Call it before
+/// writing the group.
+pub(crate) fn prepare_rename(
+    tx: &mut Tx<'_>,
+    old: &Stored<Groups>,
+    new: &Group,
+    caller: &Caller,
+) -> Result<Result<(), GroupNameError>, Abort> {
+    let ((realm, id), view) = (&old.key, tx.unguarded());
+    if is_reserved(tx, realm, new, caller)? {
+        return Ok(Err(GroupNameError::Reserved));
+    }
+    if is_other_groups_id(tx, realm, *id, new)? {
+        return Ok(Err(GroupNameError::SameAsId));
+    }
+    let (mut unbound, mut clients) = (Vec::new(), BTreeSet::new());
+    let mut locks = Vec::from_iter(naming_source(tx, old)?);
+    let old_path = folded(&group::full_name(view, realm, *id)?.unwrap_or_default());
+    for reference in by_kind(tx, realm, TargetKind::Group)? {
+        if reference.kind == Kind::CedarPolicies {
+            // A concurrent move could bring its group into this subtree.
+            tx.marker::<GroupNamesChanged>(realm)?;
+        }
+        let chain =
+            reference.group(view, realm)?.map(|target| group::chain(view, realm, target)).transpose()?.flatten();
+        if !chain.iter().flatten().any(|ancestor| ancestor.key.1 == *id) {
+            // A source that has not created its parent group yet would create the old name again.
+            if reference.field == GROUP_PARENT.name
+                && matches!(&reference.target, Target::GroupName(name) if folded(name).starts_with(&old_path))
+            {
+                locks.push(reference);
+            }
+            continue;
+        }
+        clients.extend((reference.kind == Kind::CedarPolicies).then(|| reference.name.clone()));
+        if matches!(reference.target, Target::GroupName(_)) {
+            if reference.kind == Kind::Vo { &mut locks } else { &mut unbound }.push(reference);
+        }
+    }
+    if !locks.is_empty() {
+        return Ok(Err(GroupNameError::Locked(Referrers(locks))));
+    }
+    if !clients.is_empty() && !access::can_rename_policy_group(tx, realm, caller, &old.row)? {
+        return Ok(Err(GroupNameError::NamedByPolicy));
+    }
+    unbound.dedup_by(|one, other| one.kind == other.kind && one.name == other.name);
+    let (bindable, waiting): (Vec<_>, Vec<_>) = unbound.into_iter().partition(|reference| can_bind(tx, reference));
+    if !waiting.is_empty() {
+        return Ok(Err(GroupNameError::NotMigrated(Referrers(waiting))));
+    }
+    bindable.iter().try_for_each(|reference| bind(tx, realm, reference))?;
+    clients.iter().try_for_each(|client| invalidate_compiled_policies(tx, realm, client))?;
+    if tx.level() >= BINDINGS_SINCE {
+        tx.touch::<GroupNamesChanged>(realm);
+    }
+    Ok(Ok(()))
+}

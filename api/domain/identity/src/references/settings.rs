@@ -1,0 +1,120 @@
+//! The settings of a realm and of an identity source that refer to groups. They are stored with ids and shown with names.
+
+use std::collections::BTreeMap;
+
+use raft_store_core::{Abort, Read, Stored};
+use woad_settings::idm::{DEFAULT_GROUPS, GROUP_MAP, GROUP_PARENT};
+
+use crate::group;
+use crate::ids::{GroupId, RealmId};
+use crate::policy_set::BINDINGS_SINCE;
+use crate::realm::{Realm, Realms};
+
+/// The two sides of a line of `group_map`. The source's name may contain `=`; if the realm's does, ` = ` separates them.
+#[must_use]
+pub fn parse_group_mapping(line: &str) -> Option<(&str, &str)> {
+    let (theirs, ours) = line.split_once(" = ").or_else(|| line.rsplit_once('='))?;
+    Some((theirs.trim(), ours.trim().trim_start_matches('/')))
+        .filter(|(theirs, ours)| !theirs.is_empty() && !ours.is_empty())
+}
+
+/// The group that an entry of a setting refers to, by id or by full name.
+///
+/// # Errors
+/// When storage fails.
+pub fn resolve_group(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<GroupId>, Abort> {
+    if let Ok(id) = GroupId::parse(entry)
+        && group::get(read, realm, id)?.is_some()
+    {
+        return Ok(Some(id));
+    }
+    Ok(group::by_full_name(read, realm, entry.trim_start_matches('/'))?.map(|group| group.key.1))
+}
+
+fn to_id(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<String>, Abort> {
+    Ok(resolve_group(read, realm, entry)?.map(|id| id.to_string()))
+}
+
+/// The full name for an entry, unless it would be read back as another group's id.
+fn to_name(read: &impl Read, realm: &RealmId, entry: &str) -> Result<Option<String>, Abort> {
+    let Some(id) = resolve_group(read, realm, entry)? else { return Ok(None) };
+    let Some(name) = group::full_name(read, realm, id)? else { return Ok(None) };
+    Ok((resolve_group(read, realm, &name)? == Some(id)).then_some(name))
+}
+
+/// Calls `replace` with the setting's name for each group in a realm's settings. `None` keeps the entry.
+pub(super) fn visit_realm(
+    row: &mut Realm,
+    mut replace: impl FnMut(&'static str, &str) -> Result<Option<String>, Abort>,
+) -> Result<(), Abort> {
+    for (setting, list) in [
+        ("default_groups", &mut row.default_groups),
+        ("registration_groups", &mut row.registration_groups),
+        ("second_factor_groups", &mut row.second_factor_groups),
+    ] {
+        let mut entries = Vec::new();
+        for entry in list.split(',').map(str::trim).filter(|entry| !entry.is_empty()) {
+            entries.push(replace(setting, entry)?.filter(|new| !new.contains(',')).unwrap_or_else(|| entry.to_owned()));
+        }
+        *list = entries.join(", ");
+    }
+    Ok(())
+}
+
+/// As [`visit_realm`], for an identity source's settings.
+pub(super) fn visit_source(
+    settings: &mut BTreeMap<String, String>,
+    mut replace: impl FnMut(&'static str, &str) -> Result<Option<String>, Abort>,
+) -> Result<(), Abort> {
+    for setting in [GROUP_PARENT.name, GROUP_MAP.name, DEFAULT_GROUPS.name] {
+        let Some(value) = settings.get_mut(setting) else { continue };
+        let mut lines = Vec::new();
+        for line in value.lines() {
+            let mapping = parse_group_mapping(line).filter(|_| setting == GROUP_MAP.name);
+            lines.push(
+                match (replace(setting, mapping.map_or(line.trim_start_matches('/'), |(_, ours)| ours))?, mapping) {
+                    (None, _) => line.to_owned(),
+                    (Some(new), None) => new,
+                    (Some(new), Some((theirs, _))) if new.contains('=') || line.contains(" = ") => {
+                        format!("{theirs} = {new}")
+                    }
+                    (Some(new), Some((theirs, _))) => format!("{theirs}={new}"),
+                },
+            );
+        }
+        *value = lines.join("\n");
+    }
+    Ok(())
+}
+
+/// Replaces the names of existing groups by their ids, which release 0.3 understands too.
+pub(crate) fn bind_realm(read: &impl Read, realm: &RealmId, row: &mut Realm) -> Result<(), Abort> {
+    visit_realm(row, |_, entry| to_id(read, realm, entry))
+}
+
+/// A realm's record with the current names of the groups in its settings.
+///
+/// # Errors
+/// When storage fails.
+pub fn with_group_names(read: &impl Read, realm: &Stored<Realms>) -> Result<Realm, Abort> {
+    let mut row = realm.row.clone();
+    visit_realm(&mut row, |_, entry| to_name(read.unguarded(), &realm.key, entry))?;
+    Ok(row)
+}
+
+/// Replaces the names of existing groups in an identity source's settings by their ids, once the upgrade is finalised.
+///
+/// # Errors
+/// When storage fails.
+pub fn bind_source(read: &impl Read, realm: &RealmId, settings: &mut BTreeMap<String, String>) -> Result<(), Abort> {
+    let convert = if read.level() < BINDINGS_SINCE { to_name } else { to_id };
+    visit_source(settings, |_, entry| convert(read.unguarded(), realm, entry))
+}
+
+/// Replaces the group ids in an identity source's settings by current names.
+///
+/// # Errors
+/// When storage fails.
+pub fn render_source(read: &impl Read, realm: &RealmId, settings: &mut BTreeMap<String, String>) -> Result<(), Abort> {
+    visit_source(settings, |_, entry| to_name(read.unguarded(), realm, entry))
+}

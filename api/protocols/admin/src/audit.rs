@@ -1,0 +1,149 @@
+//! The events of audit chains: the cluster's, and each realm's.
+
+use axum::Json;
+use data_encoding::HEXLOWER;
+use raft_store_core::Chain;
+use raft_store_core::audit::StoredEvent;
+use schemars::JsonSchema;
+use serde::Serialize;
+use serde_json::Value;
+use woad_admin_api::cluster::Retention;
+use woad_http::Problem;
+use woad_identity::audit;
+
+use crate::call::{Call, ClusterCall, bad, not_found};
+
+/// Largest page, in events: each may be some KiB.
+pub(crate) const MAX_PAGE: usize = 100;
+
+/// An event.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct EventView {
+    number: u64,
+    index: u64,
+    /// The entry's stamp.
+    at_ms: u64,
+    body_digest: String,
+    /// The chain's digest after it.
+    head: String,
+    /// The body as it was written, for computing its digest; null when it was erased.
+    body: Option<String>,
+    /// The same, for reading.
+    event: Value,
+}
+
+impl From<StoredEvent> for EventView {
+    fn from(event: StoredEvent) -> Self {
+        Self {
+            number: event.number,
+            index: event.index.0,
+            at_ms: event.stamp.0,
+            body_digest: HEXLOWER.encode(&event.body_digest),
+            head: HEXLOWER.encode(&event.head),
+            event: serde_json::from_slice(&event.body).unwrap_or_default(),
+            body: String::from_utf8(event.body).ok().filter(|body| !body.is_empty()),
+        }
+    }
+}
+
+/// Events of one page, and what proves that the chain was not rewritten.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct EventPage {
+    /// The chain's name: a realm's id, or empty.
+    chain: String,
+    /// Events in the chain, the pruned ones counted.
+    count: u64,
+    /// The chain's digest after the last of them.
+    head: String,
+    /// Events that were pruned, and the chain's digest after the last of them.
+    base_count: u64,
+    base_head: String,
+    /// The signature over the base, a compact JWS; null when nothing was pruned.
+    base_checkpoint: Option<String>,
+    /// The newest checkpoint, a compact JWS.
+    checkpoint: Option<String>,
+    /// The keys that checkpoints are signed with, as JWKs.
+    keys: Vec<Value>,
+    /// Days after which events are pruned; null: they are kept.
+    keep_days: Option<u32>,
+    events: Vec<EventView>,
+}
+
+/// The chain of the realm that the path names.
+async fn of_realm(call: &ClusterCall) -> Result<Chain, Problem> {
+    let realm = call.read(|view| call.realm(view)).await?;
+    Ok(Chain::Realm(realm.key.to_string()))
+}
+
+pub(crate) async fn realm_events(call: Call) -> Result<Json<EventPage>, Problem> {
+    page(&call, &of_realm(&call).await?).await
+}
+
+pub(crate) async fn events(call: Call) -> Result<Json<EventPage>, Problem> {
+    page(&call, &Chain::Cluster).await
+}
+
+async fn page(call: &ClusterCall, chain: &Chain) -> Result<Json<EventPage>, Problem> {
+    let (from, limit) = (call.number("from", 1)?, call.page_size(MAX_PAGE)?);
+    let page = call.read(|view| {
+        let (head, base) = (view.audit_head(chain.name())?, view.audit_base(chain.name())?);
+        let events = view.audit_events(chain.name(), from, limit)?;
+        let signed = audit::signed(view, chain)?;
+        Ok(EventPage {
+            chain: chain.name().to_owned(),
+            count: head.count,
+            head: HEXLOWER.encode(&head.digest),
+            base_count: base.head.count,
+            base_head: HEXLOWER.encode(&base.head.digest),
+            base_checkpoint: String::from_utf8(base.checkpoint).ok().filter(|text| !text.is_empty()),
+            checkpoint: signed.checkpoint,
+            keys: signed.keys.iter().map(|key| serde_json::from_str(key).unwrap_or_default()).collect(),
+            keep_days: signed.keep_days,
+            events: events.into_iter().map(EventView::from).collect(),
+        })
+    });
+    page.await.map(Json)
+}
+
+pub(crate) async fn retain_realm_events(call: Call<Retention>) -> Result<Json<Retention>, Problem> {
+    retain(&call, &of_realm(&call).await?).await
+}
+
+pub(crate) async fn retain_events(call: Call<Retention>) -> Result<Json<Retention>, Problem> {
+    retain(&call, &Chain::Cluster).await
+}
+
+async fn retain(call: &Call<Retention>, chain: &Chain) -> Result<Json<Retention>, Problem> {
+    let keep_days = call.body.keep_days;
+    if keep_days.is_some_and(|days| !(1..=audit::MAX_KEEP_DAYS).contains(&days)) {
+        return Err(bad(format!("keep_days must be null, or between 1 and {}", audit::MAX_KEEP_DAYS)));
+    }
+    let done = call.transact(|tx| {
+        audit::retain(tx, chain, keep_days, &call.caller)?;
+        Ok(())
+    });
+    done.await?;
+    Ok(Json(call.body))
+}
+
+pub(crate) async fn erase_realm_event(call: Call) -> Result<(), Problem> {
+    erase(&call, &of_realm(&call).await?, call.parameter(1)).await
+}
+
+pub(crate) async fn erase_event(call: Call) -> Result<(), Problem> {
+    erase(&call, &Chain::Cluster, call.parameter(0)).await
+}
+
+async fn erase(call: &ClusterCall, chain: &Chain, number: &str) -> Result<(), Problem> {
+    let no_event = || not_found("event", "no-such-event");
+    let number: u64 = number.parse().map_err(|_| no_event())?;
+    let events = call.read(|view| Ok(view.audit_events(chain.name(), number, 1)?)).await?;
+    if events.first().is_none_or(|event| event.number != number) {
+        return Err(no_event());
+    }
+    let done = call.transact(|tx| {
+        audit::erase(tx, chain, number, &call.caller)?;
+        Ok(())
+    });
+    done.await.map(drop)
+}

@@ -1,0 +1,203 @@
+//! The cluster as this node sees it. Never waits for other nodes.
+
+use axum::Json;
+use raft_store_core::cluster::DiskSpace;
+use raft_store_core::health::{ClusterHealth, Finding};
+use raft_store_core::{Abort, Freshness, Stored, View};
+use schemars::JsonSchema;
+use serde::Serialize;
+use woad_admin_api::backup::BackupStatus;
+use woad_http::Problem;
+use woad_identity::realm::{self, HostName, Realms};
+use woad_identity::restore;
+
+use super::agreement::AgreementView;
+use crate::call::Call;
+
+/// Held end dates that are counted: whoever asks for the status must not wait for a long list.
+const MOST_COUNTED: usize = 1000;
+
+/// A member.
+#[derive(Serialize, JsonSchema)]
+#[expect(clippy::struct_excessive_bools, reason = "independent facts, each of which operators see by name")]
+struct MemberView {
+    id: u64,
+    peer_address: String,
+    voter: bool,
+    /// It is a read replica and never to vote.
+    reader: bool,
+    /// The member whose place it was let in to take.
+    replaces: Option<u64>,
+    leader: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    matched: Option<u64>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    last_ack_ms: Option<u64>,
+    /// Calls of the node that tells this, one a second, which it has left unanswered since it last answered one.
+    missed_calls: u32,
+    disk: Option<&'static str>,
+    /// The highest cluster level that it understands.
+    supports: Option<u32>,
+    version: Option<String>,
+    behind: bool,
+}
+
+/// A rotation of keys that is under way.
+#[derive(Serialize, JsonSchema)]
+struct RotationView {
+    what: String,
+    stage: String,
+    since_ms: u64,
+    waiting_for: Vec<u64>,
+}
+
+/// Something that needs an operator.
+#[derive(Serialize, JsonSchema)]
+struct FindingView {
+    /// Its name, which stays.
+    code: &'static str,
+    /// The member that it is about.
+    node: Option<u64>,
+    what: String,
+    /// What to do about it.
+    remedy: String,
+    /// For how long it has been so, if that is known.
+    seconds: Option<u64>,
+}
+
+/// The verdict on the whole cluster, the same at every node that is reached.
+#[derive(Serialize, JsonSchema)]
+struct HealthView {
+    /// `healthy`, `degraded` or `no quorum`.
+    condition: &'static str,
+    summary: String,
+    findings: Vec<FindingView>,
+}
+
+impl From<ClusterHealth> for HealthView {
+    fn from(health: ClusterHealth) -> Self {
+        let findings = health.findings.into_iter().map(|finding| {
+            let Finding { code, node, what, remedy, seconds } = finding;
+            FindingView { code, node, what, remedy, seconds }
+        });
+        Self { condition: health.condition.name(), summary: health.summary, findings: findings.collect() }
+    }
+}
+
+/// A realm in which nobody can sign in by certificate.
+#[derive(Serialize, JsonSchema)]
+struct WithoutCertificates {
+    realm: String,
+    /// The port at which it would have to answer.
+    port: u16,
+    /// The command that adds it.
+    remedy: String,
+}
+
+/// The cluster.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct StatusView {
+    cluster_id: String,
+    node: u64,
+    state: String,
+    term: u64,
+    leader: Option<u64>,
+    last_log: u64,
+    applied: u64,
+    purged: u64,
+    snapshot: u64,
+    level: u32,
+    clock_ms: u64,
+    sealed: bool,
+    custody_confirmed: bool,
+    peer_certificate_expires_ms: u64,
+    incarnation: u64,
+    rotations: Vec<RotationView>,
+    version: String,
+    agreement: AgreementView,
+    disk: &'static str,
+    disk_free: u64,
+    fault: Option<String>,
+    members: Vec<MemberView>,
+    health: HealthView,
+    /// End dates of accounts, memberships and roles that don't count since a restore; no more than 1000 are counted.
+    held_end_dates: usize,
+    /// Changes that narrowed access, that a restore has reverted and no operator has acknowledged; no more than 1000 are counted.
+    reverted_restrictions: usize,
+    /// Realms that browsers can't reach where this node asks them for a certificate.
+    without_certificates: Vec<WithoutCertificates>,
+    /// The schedule of backups; null: there is none, or nothing is known of it yet.
+    backups: Option<BackupStatus>,
+}
+
+/// Realms that browsers can't reach where this node asks them for a certificate.
+fn without_certificates(call: &Call, view: &View<'_>) -> Result<Vec<WithoutCertificates>, Abort> {
+    let Some(certificates) = &call.running.services.certificates else { return Ok(Vec::new()) };
+    let finding = |realm: &Stored<Realms>| {
+        let (port, id) = (certificates.unreachable(&realm.row)?, &realm.key);
+        let hosts: String = realm.row.hosts.iter().flat_map(|host| ["--host ", host, " "]).collect();
+        let first = HostName::parse(realm.row.hosts.first()?).ok()?.at_port(port);
+        let remedy = format!("woadctl realm update {id} {hosts}--host {}", first.as_str());
+        Some(WithoutCertificates { realm: id.to_string(), port, remedy })
+    };
+    Ok(realm::list(view)?.iter().filter_map(finding).collect())
+}
+
+pub(crate) async fn show(call: Call) -> Result<Json<StatusView>, Problem> {
+    let status = call.running.control.status();
+    // A node that can't read its state still tells the rest.
+    let held = call.view(Freshness::Local, |view| Ok(restore::count_held(view, MOST_COUNTED)?)).await;
+    let held_end_dates = held.unwrap_or_default();
+    let reverted = call.view(Freshness::Local, |view| Ok(restore::count_reverted(view, MOST_COUNTED)?)).await;
+    let without_certificates = call.view(Freshness::Local, |view| Ok(without_certificates(&call, view)?)).await;
+    let members = status.members.into_iter().map(|member| MemberView {
+        id: member.id.0,
+        peer_address: member.peer_address,
+        voter: member.voter,
+        reader: member.reader,
+        replaces: member.replaces.map(|node| node.0),
+        leader: member.leader,
+        matched: member.matched,
+        last_ack_ms: member.last_ack_ms,
+        missed_calls: member.missed_calls,
+        disk: member.disk.map(DiskSpace::name),
+        supports: member.supports,
+        version: member.version,
+        behind: member.behind,
+    });
+    let rotations = status.trust.rotations.into_iter().map(|rotation| RotationView {
+        what: rotation.what,
+        stage: rotation.stage,
+        since_ms: rotation.since.0,
+        waiting_for: rotation.waiting_for.into_iter().map(|node| node.0).collect(),
+    });
+    Ok(Json(StatusView {
+        cluster_id: status.cluster_id,
+        node: status.node.0,
+        state: status.state,
+        term: status.term,
+        leader: status.leader.map(|leader| leader.0),
+        last_log: status.last_log,
+        applied: status.applied,
+        purged: status.purged,
+        snapshot: status.snapshot,
+        level: status.level,
+        clock_ms: status.clock.0,
+        sealed: status.sealed,
+        custody_confirmed: status.custody_confirmed,
+        peer_certificate_expires_ms: status.trust.certificate_expires.0,
+        incarnation: status.trust.incarnation,
+        rotations: rotations.collect(),
+        version: status.version,
+        agreement: call.running.control.agreement().into(),
+        disk: status.disk.name(),
+        disk_free: status.disk_free,
+        fault: status.fault,
+        members: members.collect(),
+        health: status.health.with(call.running.findings.clone()).into(),
+        held_end_dates,
+        reverted_restrictions: reverted.unwrap_or_default(),
+        without_certificates: without_certificates.unwrap_or_default(),
+        backups: call.running.backups.as_ref().and_then(|backups| backups.status()),
+    }))
+}

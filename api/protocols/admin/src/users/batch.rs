@@ -1,0 +1,71 @@
+//! Creating several users in one transaction, for imports: each transaction costs a round to a quorum's disks.
+
+use axum::Json;
+use raft_store_core::Tx;
+use schemars::JsonSchema;
+use serde::Serialize;
+use woad_admin_api::user::{CreateUsers, MOST_AT_ONCE};
+use woad_http::Problem;
+use woad_http::idempotency::{Creation, idempotent};
+use woad_identity::step::Stop;
+
+use super::create::Plan;
+use super::realm_of;
+use crate::call::{Call, bad};
+
+/// The result for each user of a batch.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct BatchView {
+    /// In the order of the request: `created`, `exists`, or `refused`. The body of a single request says why one is
+    /// refused.
+    outcomes: Vec<&'static str>,
+}
+
+/// The outcomes, as the record of the `Idempotency-Key` keeps them.
+fn letters(outcomes: &[&'static str]) -> String {
+    outcomes.iter().filter_map(|outcome| outcome.chars().next()).collect()
+}
+
+fn of_letters(letters: &str) -> Vec<&'static str> {
+    let outcome = |letter| match letter {
+        'c' => "created",
+        'e' => "exists",
+        _ => "refused",
+    };
+    letters.chars().map(outcome).collect()
+}
+
+pub(crate) async fn create(call: Call<CreateUsers>) -> Result<Json<BatchView>, Problem> {
+    let users = &call.body.users;
+    if !(1..=MOST_AT_ONCE).contains(&users.len()) {
+        return Err(bad(format!("users: between 1 and {MOST_AT_ONCE}, not {}", users.len())));
+    }
+    if users.iter().any(|user| user.password.is_some()) {
+        return Err(bad(
+            "a user with a password can't be made in a batch: hashing takes longer than a transaction may",
+        ));
+    }
+    let (realm_id, realm) = realm_of(&call).await?;
+    let key = call.idempotency_key(realm_id.as_str())?;
+    let mut plans = Vec::with_capacity(users.len());
+    for user in users {
+        // A malformed record is refused alone.
+        plans.push(Plan::of(&call, &realm, user).await.ok().map(|plan| (plan, user.id.is_some())));
+    }
+    let make = |tx: &mut Tx<'_>| -> Result<Vec<&'static str>, Stop<Problem>> {
+        let mut outcomes = Vec::with_capacity(plans.len());
+        for plan in &plans {
+            outcomes.push(match plan {
+                Some((plan, id_given)) => plan.try_out(tx, &call, *id_given)?,
+                None => "refused",
+            });
+        }
+        Ok(outcomes)
+    };
+    let done = call.transact(|tx| idempotent(tx, key.as_ref(), |outcomes: &Vec<_>| letters(outcomes), make)).await?;
+    let outcomes = match done.answer {
+        Creation::Made(outcomes) => outcomes,
+        Creation::Replayed(letters) => of_letters(&letters),
+    };
+    Ok(Json(BatchView { outcomes }))
+}

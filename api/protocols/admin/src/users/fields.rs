@@ -1,0 +1,217 @@
+//! Converts the fields of a user's record from requests and to answers.
+
+use raft_store_core::{Abort, Read, Stored};
+use schemars::JsonSchema;
+use serde::Serialize;
+use woad_admin_api::Object;
+use woad_admin_api::user::{Certificate, LinkedAccount, Provider, UserFields};
+use woad_identity::access::Seen;
+use woad_identity::user::{self, Status, User, UserPatch, Users};
+
+use super::parts::{Part, part, parts};
+
+/// The domain's patch, which changes only the fields that the body has.
+pub(crate) fn patch(fields: &UserFields) -> UserPatch {
+    let fields = fields.clone();
+    UserPatch {
+        user_name: fields.user_name,
+        active: fields.active,
+        name: fields.name.map(|Object(name)| name.record()),
+        display_name: fields.display_name,
+        nick_name: fields.nick_name,
+        profile_url: fields.profile_url,
+        title: fields.title,
+        user_type: fields.user_type,
+        preferred_language: fields.preferred_language,
+        locale: fields.locale,
+        timezone: fields.timezone,
+        emails: fields.emails.as_deref().map(parts),
+        phones: fields.phones.as_deref().map(parts),
+        addresses: fields.addresses.as_deref().map(parts),
+        photos: fields.photos.as_deref().map(parts),
+        external_id: fields.external_id,
+        attributes: fields.attributes.as_deref().map(parts),
+        labels: fields.labels.as_deref().map(parts),
+        service_account: fields.service_account,
+        affiliation: fields.affiliation,
+        enterprise: fields.enterprise.map(|Object(enterprise)| enterprise.record()),
+        roles: fields.roles.as_deref().map(parts),
+        entitlements: fields.entitlements.as_deref().map(parts),
+        assurance: fields.assurance,
+        website: fields.website,
+        gender: fields.gender,
+        birthdate: fields.birthdate,
+    }
+}
+
+/// The first field in the body that can be set only when a user is created.
+pub(super) fn of_a_new_person(fields: &UserFields) -> Option<&'static str> {
+    let alone = [
+        ("id", fields.id.is_some()),
+        ("password", fields.password.is_some()),
+        ("provenance", fields.provenance.is_some()),
+        ("end_time_ms", fields.end_time_ms.is_some()),
+        ("administrator", fields.administrator.is_some()),
+        ("reader", fields.reader.is_some()),
+        ("certificates", fields.certificates.is_some()),
+        ("ssh_keys", fields.ssh_keys.is_some()),
+        ("linked", fields.linked.is_some()),
+    ];
+    alone.into_iter().find(|(_, given)| *given).map(|(name, _)| name)
+}
+
+fn shown<P: Part>(records: &[P::Record]) -> Vec<Object<P>> {
+    records.iter().map(|record| Object(part(record))).collect()
+}
+
+/// All fields of a record, except the password, the provenance, and the SSH keys, which `UserView` shows with their
+/// fingerprints.
+fn fields(user: &Stored<Users>) -> Result<UserFields, Abort> {
+    let row = user.row.clone();
+    Ok(UserFields {
+        user_name: Some(row.user_name),
+        active: Some(user.row.status()? == Status::Active),
+        name: Some(Object(row.name.as_ref().map(part).unwrap_or_default())),
+        display_name: Some(row.display_name),
+        nick_name: Some(row.nick_name),
+        profile_url: Some(row.profile_url),
+        title: Some(row.title),
+        user_type: Some(row.user_type),
+        preferred_language: Some(row.preferred_language),
+        locale: Some(row.locale),
+        timezone: Some(row.timezone),
+        emails: Some(shown(&row.emails)),
+        phones: Some(shown(&row.phones)),
+        addresses: Some(shown(&row.addresses)),
+        photos: Some(shown(&row.photos)),
+        external_id: Some(row.external_id),
+        attributes: Some(shown(&row.attributes)),
+        labels: Some(shown(&row.labels)),
+        service_account: Some(row.service_account),
+        affiliation: Some(row.affiliation),
+        enterprise: Some(Object(row.enterprise.as_ref().map(part).unwrap_or_default())),
+        roles: Some(shown(&row.roles)),
+        entitlements: Some(shown(&row.entitlements)),
+        assurance: Some(row.assurance),
+        website: Some(row.website),
+        gender: Some(row.gender),
+        birthdate: Some(row.birthdate),
+        id: Some(user.key.1.to_string()),
+        password: None,
+        provenance: None,
+        end_time_ms: Some(row.end_time_ms).filter(|end| *end != 0),
+        administrator: Some(row.administrator),
+        reader: Some(row.reader),
+        certificates: Some(certificates(&user.row)),
+        ssh_keys: None,
+        linked: Some(linked(&user.row)),
+    })
+}
+
+fn certificates(row: &User) -> Vec<Object<Certificate>> {
+    let certificates = row.certificates.iter().map(|one| Certificate {
+        subject: one.subject.clone(),
+        issuer: one.issuer.clone(),
+        label: one.label.clone(),
+        pem: one.pem.clone(),
+        primary: one.primary,
+    });
+    certificates.map(Object).collect()
+}
+
+fn linked(row: &User) -> Vec<Object<LinkedAccount>> {
+    let linked = row.linked.iter().map(|one| LinkedAccount {
+        kind: if one.kind == user::LinkedIdentity::OIDC { Provider::Oidc } else { Provider::Saml },
+        issuer: one.issuer.clone(),
+        subject: one.subject.clone(),
+    });
+    linked.map(Object).collect()
+}
+
+/// A public SSH key.
+#[derive(Serialize, JsonSchema)]
+struct SshKeyView {
+    value: String,
+    /// Its digest in base64.
+    fingerprint: String,
+    label: String,
+    primary: bool,
+}
+
+/// A group that somebody is in.
+#[derive(Serialize, JsonSchema)]
+struct GroupOfView {
+    id: String,
+    full_name: String,
+    optional: bool,
+}
+
+/// A person. Never holds a password.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct UserView {
+    status: &'static str,
+    #[serde(flatten)]
+    fields: UserFields,
+    ssh_keys: Vec<SshKeyView>,
+    /// The identity manager that they belong to; left out for the realm's own people.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    identity_manager: Option<String>,
+    /// The fields that come from there, as SCIM names them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    managed_fields: Option<Vec<String>>,
+    /// True while the user is blocked because their identity source no longer lists them; otherwise left out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    missing_at_source: Option<bool>,
+    /// When the first of the certificates ends, as far as their texts are known; only where one person is shown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    certificate_ends_ms: Option<u64>,
+    created_ms: u64,
+    modified_ms: u64,
+    /// The record's revision, for `If-Match`.
+    revision: u64,
+    /// The groups that count now; only where one person is shown.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    groups: Option<Vec<GroupOfView>>,
+}
+
+impl UserView {
+    /// Without groups.
+    pub(crate) fn of(user: &Stored<Users>) -> Result<Self, Abort> {
+        let row = &user.row;
+        let ssh_keys = row.ssh_keys.iter().map(|one| SshKeyView {
+            value: one.value.clone(),
+            fingerprint: one.fingerprint.clone(),
+            label: one.label.clone(),
+            primary: one.primary,
+        });
+        Ok(Self {
+            status: match row.status()? {
+                Status::Active => "active",
+                Status::Suspended => "suspended",
+                Status::Deleting => "deleting",
+            },
+            fields: fields(user)?,
+            ssh_keys: ssh_keys.collect(),
+            identity_manager: row.managed.as_ref().map(|managed| managed.manager.clone()),
+            managed_fields: row.managed.as_ref().map(|managed| managed.fields.clone()),
+            missing_at_source: row.managed.as_ref().and_then(|managed| managed.missing.then_some(true)),
+            certificate_ends_ms: None,
+            created_ms: row.created_ms,
+            modified_ms: row.modified_ms,
+            revision: user.revision.0,
+            groups: None,
+        })
+    }
+
+    /// With the groups in which the user is a member now.
+    pub(crate) fn with_groups(seen: Seen<'_, impl Read>, user: &Stored<Users>) -> Result<Self, Abort> {
+        let groups = seen.groups_of(user.key.1)?.into_iter().map(|group| GroupOfView {
+            id: group.id.to_string(),
+            full_name: group.full_name,
+            optional: group.optional,
+        });
+        let ends = user.row.certificates.iter().filter_map(user::Certificate::ends).min();
+        let certificate_ends_ms = ends.map(|seconds| seconds.saturating_mul(1000));
+        Ok(Self { groups: Some(groups.collect()), certificate_ends_ms, ..Self::of(user)? })
+    }
+}

@@ -1,0 +1,52 @@
+//! Converts the parts of a user's record, such as names and addresses, between the API's types and the domain's.
+
+use woad_admin_api::{Object, user as wire};
+use woad_identity::user;
+
+/// A type of the API that has a counterpart in the domain's records.
+pub(crate) trait Part: Sized {
+    type Record;
+
+    fn of(record: &Self::Record) -> Self;
+    fn record(&self) -> Self::Record;
+}
+
+/// Declares the fields that a type of the API and its counterpart in the record have in common. A field after `;`
+/// exists only in the record; it gets its default here, and the domain fills it in.
+macro_rules! common {
+    ($($part:ident: $record:ident { $($field:ident)* $(; $beside:ident)? })*) => {$(
+        impl Part for wire::$part {
+            type Record = user::$record;
+
+            fn of(record: &Self::Record) -> Self {
+                Self { $($field: record.$field.clone(),)* }
+            }
+
+            fn record(&self) -> Self::Record {
+                user::$record { $($field: self.$field.clone(),)* $($beside: Default::default(),)? }
+            }
+        }
+    )*};
+}
+
+common! {
+    Name: Name { given family middle prefix suffix formatted }
+    Email: Email { value kind display primary verified; provenance }
+    Phone: Phone { value kind display primary }
+    Photo: Photo { value kind display primary }
+    Address: Address { formatted street locality region postal_code country kind primary }
+    Enterprise: Enterprise { employee_number cost_center organization division department manager manager_name }
+    Role: Role { value kind display primary }
+    Attribute: Attribute { name value; provenance }
+    Label: Label { prefix name value }
+}
+
+/// Converts a part of a record to the API's type.
+pub(crate) fn part<P: Part>(record: &P::Record) -> P {
+    P::of(record)
+}
+
+/// Converts parts of a body to the record's type.
+pub(crate) fn parts<P: Part>(parts: &[Object<P>]) -> Vec<P::Record> {
+    parts.iter().map(|Object(part)| part.record()).collect()
+}

@@ -1,0 +1,187 @@
+//! Who is in a VO, and what certificates tell of a person.
+
+use axum::Json;
+use raft_store_core::Abort;
+use schemars::JsonSchema;
+use serde::Serialize;
+use woad_admin_api::voms::MoveIssuer;
+use woad_http::Problem;
+use woad_identity::UserId;
+use woad_identity::step::{NoStep, Step};
+use woad_identity::user::{self, CertificateIdentity, DistinguishedName};
+use woad_identity::voms::{self, Asked, Fqan, GroupExplained, Kind};
+
+use super::{found, vo_name};
+use crate::call::{Call, ClusterCall, bad, not_found};
+use crate::users::UserRef;
+
+/// Largest page of members, who are looked at one by one.
+const MAX_PAGE: usize = 1_000;
+/// People who are looked at for one page of moved certificates.
+const MAX_MOVED: usize = 500;
+
+fn after(call: &ClusterCall) -> Result<Option<UserId>, Problem> {
+    call.text("after").map(UserId::parse).transpose().map_err(|_| bad("after: not a user id"))
+}
+
+/// Somebody in a VO.
+#[derive(Serialize, JsonSchema)]
+struct VoMember {
+    user: String,
+    user_name: String,
+    /// The subjects of their certificates, as grid-maps have them.
+    subjects: Vec<String>,
+}
+
+/// Members of one page.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct VoMemberPage {
+    members: Vec<VoMember>,
+    /// What to ask for next, as `after`; absent on the last page.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    next: Option<String>,
+}
+
+pub(crate) async fn members(call: Call) -> Result<Json<VoMemberPage>, Problem> {
+    let (name, after, count) = (vo_name(&call)?, after(&call)?, call.page_size(MAX_PAGE)?);
+    let fqan = call.text("fqan").map(Fqan::parse).transpose();
+    let fqan = fqan.map_err(|fault| bad(format!("fqan: {fault}")).of_kind("invalid-fqan"))?;
+    let page = call.read(|view| {
+        let realm = call.realm(view)?.key;
+        let vo = found(view, &realm, &name)?;
+        let page = call.see(view, &realm)?.vo_members(&vo, fqan.as_ref(), after, count)?;
+        Ok(page.map_err(|_| not_found("group or role in this VO", "no-such-group"))?)
+    });
+    let page = page.await?;
+    let view =
+        |one: voms::Member| VoMember { user: one.user.to_string(), user_name: one.user_name, subjects: one.subjects };
+    let members = page.members.into_iter().map(view).collect();
+    Ok(Json(VoMemberPage { members, next: page.next.map(|next| next.to_string()) }))
+}
+
+/// What a group means for certificates and tokens.
+#[derive(Serialize, JsonSchema)]
+struct FqanView {
+    group: String,
+    /// Absent: it has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    fqan: Option<String>,
+    /// When a certificate tells it, or why it has no FQAN.
+    told: String,
+    /// The scope by which a WLCG token names it.
+    scope: String,
+}
+
+/// What a VO's certificates tell of a person.
+#[derive(Serialize, JsonSchema)]
+struct OfVo {
+    vo: String,
+    /// `issued` or `refused`.
+    verdict: &'static str,
+    /// Why it is refused.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    why: Option<String>,
+    /// The FQANs of a certificate for which nothing special is asked, in its order.
+    fqans: Vec<String>,
+    /// The person's groups in the VO.
+    groups: Vec<FqanView>,
+}
+
+/// What certificates of all VOs of the realm tell of a person.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct VomsExplained {
+    user: String,
+    user_name: String,
+    /// The subjects of their certificates.
+    subjects: Vec<String>,
+    vos: Vec<OfVo>,
+}
+
+fn fqan_view(explained: GroupExplained) -> FqanView {
+    let (fqan, told) = match explained.fqan {
+        Ok((fqan, Kind::Compulsory)) => (Some(fqan), "always".to_owned()),
+        Ok((fqan, Kind::Optional)) => (Some(fqan), "when asked for, as an optional group".to_owned()),
+        Ok((fqan, Kind::Role)) => (Some(fqan), "when asked for, as a role".to_owned()),
+        Err(why) => (None, format!("never: {why}")),
+    };
+    FqanView { group: explained.group, fqan: fqan.map(|fqan| fqan.to_string()), told, scope: explained.scope }
+}
+
+pub(crate) async fn explain(call: Call) -> Result<Json<VomsExplained>, Problem> {
+    let named = UserRef::parse(call.parameter(1))?;
+    let explained = call.read(|view| {
+        let realm = call.realm(view)?.key;
+        let seen = call.see(view, &realm)?;
+        let person = named.find(seen)?;
+        let certificate = person.row.certificates.iter().find(|one| one.primary).or(person.row.certificates.first());
+        let identity = certificate.and_then(|one| CertificateIdentity::from_names(&one.subject, &one.issuer).ok());
+        let of_vo = |vo: raft_store_core::Stored<voms::Vos>| {
+            let told = identity.as_ref().map(|one| voms::attributes(view, &vo, one, &Asked::default())).transpose()?;
+            let (verdict, why, fqans) = match told {
+                None => ("refused", Some("no certificate is linked to the account".to_owned()), Vec::new()),
+                Some(Err(refused)) => ("refused", Some(refused.to_string()), Vec::new()),
+                Some(Ok(told)) => ("issued", None, told.fqans),
+            };
+            let groups = seen.fqans_of(&vo, person.key.1)?.into_iter().map(fqan_view).collect();
+            Ok::<_, Abort>(OfVo { vo: vo.key.1.to_string(), verdict, why, fqans, groups })
+        };
+        let vos = voms::list(view)?.into_iter().filter(|vo| vo.key.0 == realm).map(of_vo).collect::<Result<_, _>>()?;
+        Ok(VomsExplained {
+            user: person.key.1.to_string(),
+            user_name: person.row.user_name.clone(),
+            subjects: person.row.certificates.iter().map(|one| one.subject.clone()).collect(),
+            vos,
+        })
+    });
+    explained.await.map(Json)
+}
+
+/// A link that stays as it was.
+#[derive(Serialize, JsonSchema)]
+struct KeptLink {
+    user: String,
+    user_name: String,
+    why: String,
+}
+
+/// What became of the links of one page of people.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct LinkPage {
+    /// How many certificates have the new issuer.
+    moved: usize,
+    /// Those that can't have it, and why.
+    kept: Vec<KeptLink>,
+    /// What to ask for next, as `after`; absent on the last page.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    next: Option<String>,
+}
+
+pub(crate) async fn move_issuer(call: Call<MoveIssuer>) -> Result<Json<LinkPage>, Problem> {
+    let (after, count) = (after(&call)?, call.page_size(MAX_MOVED)?);
+    let name = |field: &str, text: &str| {
+        DistinguishedName::read(text).map_err(|fault| bad(format!("{field}: {fault}")).of_kind("invalid-name"))
+    };
+    let (from, to) = (name("from", &call.body.from)?, name("to", &call.body.to)?);
+    let people = call.read(|view| {
+        let realm = call.realm(view)?.key;
+        let people = call.see(view, &realm)?.users(after, count)?;
+        let next = people.last().filter(|_| people.len() == count).map(|last| last.key.1.to_string());
+        let counted = people.into_iter().map(|one| (user::certificates_by(&from, &one.row), one));
+        Ok((counted.filter(|(certificates, _)| *certificates > 0).collect::<Vec<_>>(), next))
+    });
+    let (people, next) = people.await?;
+    let mut out = LinkPage { moved: 0, kept: Vec::new(), next };
+    for (certificates, person) in people {
+        let (realm, id) = &person.key;
+        let done = call.transact(|tx| match user::move_issuer(tx, realm, *id, &from, &to, &call.caller).step() {
+            Ok(_) => Ok(None),
+            Err(NoStep::Refused(why)) => Ok(Some(why.to_string())),
+            Err(NoStep::Abort(abort)) => Err(abort.into()),
+        });
+        match done.await?.answer {
+            None => out.moved += certificates,
+            Some(why) => out.kept.push(KeptLink { user: id.to_string(), user_name: person.row.user_name, why }),
+        }
+    }
+    Ok(Json(out))
+}

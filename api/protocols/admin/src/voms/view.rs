@@ -1,0 +1,139 @@
+//! A VO as operators see it, with the lines that clients and sites need.
+
+use raft_store_core::{Abort, Read, Stored};
+use schemars::JsonSchema;
+use serde::Serialize;
+use woad_admin_api::voms::VoSettings;
+use woad_attribute_certificates::{SignerWarning, lsc, vomses_line};
+use woad_identity::access::Seen;
+use woad_identity::voms::{self, Place, Vos};
+
+/// From when on an operator is told that a certificate ends, ms.
+const SOON_MS: u64 = 30 * 24 * 3600 * 1000;
+
+/// A certificate with its key.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct SignerView {
+    subject: String,
+    issuer: String,
+    /// When the certificate ends.
+    ends_ms: u64,
+    /// The content of the file `vomsdir/VO/HOST.lsc` at sites.
+    lsc: String,
+    /// When another signer took its place; absent: it signs, or never did.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    replaced_ms: Option<u64>,
+}
+
+/// A VO.
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct VoView {
+    name: String,
+    host: String,
+    port: u16,
+    settings: VoSettings,
+    created_ms: u64,
+    modified_ms: u64,
+    /// The record's revision, for `If-Match`.
+    revision: u64,
+    /// What signs now; absent: nothing, because no certificate has come yet.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    signer: Option<SignerView>,
+    /// Another signer, which the VO can be switched to.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    other_signer: Option<SignerView>,
+    /// Since when a key waits for its certificate; absent: none does.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    requested_ms: Option<u64>,
+    /// The line for clients' `vomses` files.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    vomses: Option<String>,
+    /// The path of the `.lsc` file at sites, below `/etc/grid-security/vomsdir`.
+    lsc_path: String,
+    /// A certificate request, for an authority. Only where one was asked for.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) certificate_request: Option<String>,
+    /// What the operator should look at.
+    pub(super) warnings: Vec<String>,
+}
+
+impl VoView {
+    /// Adds what an import warned of, unless it stands there already.
+    pub(super) fn warn(&mut self, warnings: &[SignerWarning]) {
+        for warning in warnings.iter().map(ToString::to_string) {
+            if !self.warnings.contains(&warning) {
+                self.warnings.push(warning);
+            }
+        }
+    }
+
+    pub(super) fn new<R: Read>(read: &R, seen: Seen<'_, R>, vo: &Stored<Vos>) -> Result<Self, Abort> {
+        let (name, settings) = (vo.key.1.as_str(), vo.row.settings());
+        let (mut warnings, now) = (Vec::new(), read.now().0);
+        let group = seen.group_by_full_name(name)?.map(|group| group.row.name);
+        match group {
+            None => warnings.push(format!("the realm has no top group {name}, so nobody is in this VO: make it")),
+            Some(found) if found != name => {
+                warnings
+                    .push(format!("nobody is in this VO, because its group is called {found}: rename it to {name}"));
+            }
+            Some(_) => {}
+        }
+        let mut vomses = None;
+        let mut signer = |place| {
+            let Some(stored) = voms::signer(read, vo, place)? else { return Ok(None) };
+            let Some(names) = stored.row.names()? else { return Ok(None) };
+            if place == Place::Current {
+                vomses = Some(vomses_line(name, &settings.host, settings.port, &names.subject));
+                match names.ends_ms.checked_sub(now) {
+                    None | Some(0) => warnings.push("the signer's certificate has ended: renew it".to_owned()),
+                    Some(left) if left < SOON_MS => {
+                        let days = left / (24 * 3600 * 1000);
+                        warnings.push(format!("the signer's certificate ends in {days} days: renew it"));
+                    }
+                    Some(_) => {}
+                }
+            }
+            for name in [&names.subject, &names.issuer] {
+                let (openssl3, earlier) = (name.slash(), name.slash_before_3());
+                if openssl3 != earlier {
+                    warnings.push(SignerWarning::TwoSpellings { openssl3, earlier }.to_string());
+                }
+            }
+            Ok::<_, Abort>(Some(SignerView {
+                subject: names.subject.slash(),
+                issuer: names.issuer.slash(),
+                ends_ms: names.ends_ms,
+                lsc: lsc(&names.subject, &names.issuer),
+                replaced_ms: Some(stored.row.replaced_ms).filter(|at| *at > 0),
+            }))
+        };
+        let (current, other_signer) = (signer(Place::Current)?, signer(Place::Next)?);
+        if current.is_none() {
+            warnings.push("no certificate has been imported yet, so the VO issues nothing".to_owned());
+        }
+        Ok(Self {
+            name: name.to_owned(),
+            lsc_path: format!("{name}/{}.lsc", settings.host),
+            host: settings.host,
+            port: settings.port,
+            settings: VoSettings {
+                max_lifetime_seconds: Some(settings.longest_seconds),
+                short_fqans: Some(settings.short_fqans),
+                role_label: Some(settings.role_label),
+                optional_label: Some(settings.optional_label),
+                member_list: Some(settings.member_list),
+                extendable_proxies: Some(settings.extendable_proxies),
+            },
+            created_ms: vo.row.created_ms,
+            modified_ms: vo.row.modified_ms,
+            revision: vo.revision.0,
+            signer: current,
+            other_signer,
+            requested_ms: voms::signer(read, vo, Place::Requested)?.map(|stored| stored.row.created_ms),
+            vomses,
+            certificate_request: None,
+            warnings,
+        })
+    }
+}

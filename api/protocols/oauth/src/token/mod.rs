@@ -1,0 +1,82 @@
+//! `POST /token` (RFC 6749 §3.2): one file per grant type.
+
+mod certificate;
+mod client_credentials;
+mod code;
+mod device;
+mod error;
+mod exchange;
+mod password;
+mod person;
+mod refresh;
+mod respond;
+
+use axum::response::Response;
+use woad_http::{ClientCall, OAuthError, Services, TokenCall, TokenOutcome};
+use woad_identity::audience::Audience;
+use woad_identity::client::ServedGrant;
+use woad_identity::token::parse_expires_in;
+
+use error::TokenError;
+pub(crate) use error::of_decision;
+
+/// The metric's label for requests whose grant type is not supported.
+const UNKNOWN_GRANT: &str = "unknown";
+
+/// The parameters that every grant type accepts.
+struct TokenRequest {
+    audience: Audience,
+    expires_in: Option<u32>,
+}
+
+impl TokenRequest {
+    fn of(call: &ClientCall) -> Result<Self, TokenError> {
+        let all = |name| call.form.all(name);
+        Ok(Self {
+            audience: Audience::choose(&all("resource"), &all("aud"), &all("audience"))?,
+            expires_in: call.form.get("expires_in").map(parse_expires_in).transpose()?,
+        })
+    }
+}
+
+async fn grant(services: &Services, call: &ClientCall) -> Result<Response, TokenError> {
+    let name = call.form.get("grant_type").ok_or(TokenError::GrantMissing)?;
+    let grant = ServedGrant::by_name(name).ok_or(TokenError::GrantUnsupported)?;
+    let request = TokenRequest::of(call)?;
+    woad_connectors::federation::meet(services, (&call.context, &call.realm), &call.credentials.client_id).await;
+    match grant {
+        ServedGrant::ClientCredentials => client_credentials::grant(services, call, &request).await,
+        // Boxed, so that no other grant's request allocates room for them.
+        ServedGrant::AuthorizationCode => Box::pin(code::grant(services, call, &request)).await,
+        ServedGrant::RefreshToken => Box::pin(refresh::grant(services, call, &request)).await,
+        ServedGrant::TokenExchange => Box::pin(exchange::grant(services, call, &request)).await,
+        ServedGrant::DeviceCode => Box::pin(device::grant(services, call, &request)).await,
+        ServedGrant::Password => Box::pin(password::grant(services, call, &request)).await,
+    }
+}
+
+/// See the module's documentation.
+pub(crate) async fn handle(services: Services, TokenCall(call): TokenCall) -> Result<Response, OAuthError> {
+    let answer = grant(&services, &call).await;
+    let served = call.form.get("grant_type").and_then(ServedGrant::by_name);
+    let label = served.map_or(UNKNOWN_GRANT, |served| served.grant_type().name());
+    let outcome = match &answer {
+        Ok(_) => TokenOutcome::Issued,
+        Err(error) if error.is_pending() => TokenOutcome::Pending,
+        Err(error) if error.is_ours() => TokenOutcome::Unavailable,
+        Err(_) => TokenOutcome::Refused,
+    };
+    services.metrics.token(label, outcome);
+    if outcome == TokenOutcome::Issued {
+        services.figures.token(&call.realm.key);
+        services.tokens_by_client.add(&call.realm.key, &call.credentials.client_id, 1);
+    }
+    // Devices poll as often as they are told to.
+    if outcome != TokenOutcome::Pending {
+        services.count_call(&call);
+    }
+    if let Err(TokenError::Client(no_client)) = &answer {
+        no_client.note(&services, &call);
+    }
+    answer.map_err(|error| error.into_error(&call.credentials.client_id))
+}

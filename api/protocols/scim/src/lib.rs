@@ -1,0 +1,115 @@
+//! SCIM 2.0 at `/scim/v2`: RFC 7643, RFC 7644, and cursors by RFC 9865.
+//!
+//! `scim:read` reads and `scim:write` writes. Without either, a user's token can still read that user's own record at
+//! `/Me`; with `iam:self.write`, it can change that record, and the groups that the user manages. The three documents
+//! of RFC 7644 §4 and `/openapi.json` are open to all. `/Bulk` is not offered.
+//!
+//! Attributes that no schema declares are ignored in a resource or a PATCH, and named in the log; a filter, `sortBy` or
+//! `attributes` that names one is refused. Only read-only attributes are ignored without a trace, as RFC 7644 §3.5.1
+//! has it.
+//!
+//! Schemas, filters, lists and the resources themselves are in [`woad_scim_resources`]. SCIM as INDIGO IAM speaks it, at `/scim`,
+//! is in the crate `woad-indigo`.
+
+mod answer;
+mod call;
+mod discovery;
+mod etag;
+mod fault;
+mod form;
+#[doc(hidden)]
+pub mod fuzz;
+mod groups;
+mod ignored;
+mod input;
+mod json;
+pub mod limits;
+mod manager;
+mod me;
+mod one;
+mod openapi;
+mod patch;
+mod search;
+mod users;
+
+#[cfg(test)]
+mod cost_test;
+#[cfg(test)]
+mod http_test;
+#[cfg(test)]
+mod lists_test;
+#[cfg(test)]
+mod manager_test;
+#[cfg(test)]
+mod rights_test;
+#[cfg(test)]
+mod testing;
+
+use axum::Router;
+use woad_http::{Route, Routes, Services, Shape, edge};
+
+/// Every route, with what it requires.
+#[must_use]
+pub fn routes() -> Routes<Services> {
+    Routes::new(Shape::Scim)
+        .or_with_slash()
+        .with(Route::get("/scim/v2/ServiceProviderConfig", discovery::config))
+        .with(Route::get("/scim/v2/Schemas", discovery::schemas))
+        .with(Route::get("/scim/v2/Schemas/{id}", discovery::schema))
+        .with(Route::get("/scim/v2/ResourceTypes", discovery::resource_types))
+        .with(Route::get("/scim/v2/ResourceTypes/{id}", discovery::resource_type))
+        .with(Route::get("/scim/v2/openapi.json", openapi::handle))
+        .with(Route::post("/scim/v2/.search", search::search_all))
+        .with(Route::get("/scim/v2/Users", search::users))
+        .with(Route::post("/scim/v2/Users", users::create))
+        .with(Route::post("/scim/v2/Users/.search", search::search_users))
+        .with(Route::get("/scim/v2/Users/{id}", users::read_one))
+        .with(Route::put("/scim/v2/Users/{id}", users::replace_one))
+        .with(Route::patch("/scim/v2/Users/{id}", users::patch_one))
+        .with(Route::delete("/scim/v2/Users/{id}", users::delete_one))
+        .with(Route::get("/scim/v2/Groups", search::groups))
+        .with(Route::post("/scim/v2/Groups", groups::create))
+        .with(Route::post("/scim/v2/Groups/.search", search::search_groups))
+        .with(Route::get("/scim/v2/Groups/{id}", groups::read_one))
+        .with(Route::put("/scim/v2/Groups/{id}", groups::replace_one))
+        .with(Route::patch("/scim/v2/Groups/{id}", groups::patch_one))
+        .with(Route::delete("/scim/v2/Groups/{id}", groups::delete_one))
+        .with(Route::get("/scim/v2/Me", me::read))
+        .with(Route::put("/scim/v2/Me", me::replace))
+        .with(Route::patch("/scim/v2/Me", me::patch))
+        .with(Route::delete("/scim/v2/Me", me::delete))
+}
+
+/// The same at the address of each identity manager, where its keys count, and it sees its own people and groups alone.
+#[must_use]
+pub fn routes_of_managers() -> Routes<Services> {
+    Routes::new(Shape::Scim)
+        .or_with_slash()
+        .with(Route::get("/scim/v2/idm/{manager}/ServiceProviderConfig", discovery::config))
+        .with(Route::get("/scim/v2/idm/{manager}/Schemas", discovery::schemas))
+        .with(Route::get("/scim/v2/idm/{manager}/Schemas/{id}", discovery::schema))
+        .with(Route::get("/scim/v2/idm/{manager}/ResourceTypes", discovery::resource_types))
+        .with(Route::get("/scim/v2/idm/{manager}/ResourceTypes/{id}", discovery::resource_type))
+        .with(Route::post("/scim/v2/idm/{manager}/.search", search::search_all))
+        .with(Route::get("/scim/v2/idm/{manager}/Users", search::users))
+        .with(Route::post("/scim/v2/idm/{manager}/Users", users::create))
+        .with(Route::post("/scim/v2/idm/{manager}/Users/.search", search::search_users))
+        .with(Route::get("/scim/v2/idm/{manager}/Users/{id}", users::read_one))
+        .with(Route::put("/scim/v2/idm/{manager}/Users/{id}", users::replace_one))
+        .with(Route::patch("/scim/v2/idm/{manager}/Users/{id}", users::patch_one))
+        .with(Route::delete("/scim/v2/idm/{manager}/Users/{id}", users::delete_one))
+        .with(Route::get("/scim/v2/idm/{manager}/Groups", search::groups))
+        .with(Route::post("/scim/v2/idm/{manager}/Groups", groups::create))
+        .with(Route::post("/scim/v2/idm/{manager}/Groups/.search", search::search_groups))
+        .with(Route::get("/scim/v2/idm/{manager}/Groups/{id}", groups::read_one))
+        .with(Route::put("/scim/v2/idm/{manager}/Groups/{id}", groups::replace_one))
+        .with(Route::patch("/scim/v2/idm/{manager}/Groups/{id}", groups::patch_one))
+        .with(Route::delete("/scim/v2/idm/{manager}/Groups/{id}", groups::delete_one))
+}
+
+/// The router of the whole protocol, with limits, log and metrics around it. It answers unknown paths as well.
+pub fn router(services: Services) -> Router {
+    let metrics = services.metrics.clone();
+    let router = routes().into_router(services.clone()).merge(routes_of_managers().into_router(services));
+    edge::wrap(router, Shape::Scim, metrics)
+}

@@ -1,0 +1,171 @@
+//! A realm with a provisioning client and an administrator on a store in memory, and requests over the router.
+
+use std::ops::Deref;
+
+use axum::Router;
+use prometheus::Registry;
+use serde_json::{Value, json};
+use woad_http::{Metrics, Services};
+use woad_identity::opaque::OpaqueToken;
+use woad_identity::user::{self, Authority};
+use woad_identity::{Caller, ManagerId, UserId};
+use woad_identity_sources::{Change, keys};
+pub(crate) use woad_test_realm::{Answer, vo};
+use woad_test_realm::{TestRealm, call};
+
+pub(crate) const USER: &str = "urn:ietf:params:scim:schemas:core:2.0:User";
+pub(crate) const GROUP: &str = "urn:ietf:params:scim:schemas:core:2.0:Group";
+pub(crate) const INDIGO_USER: &str = "urn:indigo-dc:scim:schemas:IndigoUser";
+pub(crate) const INDIGO_GROUP: &str = "urn:indigo-dc:scim:schemas:IndigoGroup";
+pub(crate) const PATCH: &str = "urn:ietf:params:scim:api:messages:2.0:PatchOp";
+pub(crate) const SEARCH: &str = "urn:ietf:params:scim:api:messages:2.0:SearchRequest";
+/// The administrator.
+pub(crate) const ADMIN: UserId = UserId([1; 16]);
+
+pub(crate) struct World {
+    realm: TestRealm,
+    router: Router,
+    /// The provisioning client's access token, with both scopes.
+    token: String,
+    /// Where it sends.
+    base: String,
+    registry: Registry,
+}
+
+impl Deref for World {
+    type Target = TestRealm;
+
+    fn deref(&self) -> &TestRealm {
+        &self.realm
+    }
+}
+
+/// The parts of an answer that SCIM defines.
+pub(crate) trait ScimAnswer {
+    /// The `id` of a resource.
+    fn id(&self) -> String;
+    /// Status and `scimType` of an error.
+    fn error(&self) -> (u16, String);
+}
+
+impl ScimAnswer for Answer {
+    fn id(&self) -> String {
+        self.json()["id"].as_str().unwrap_or_else(|| panic!("no id: {}", self.text)).to_owned()
+    }
+
+    fn error(&self) -> (u16, String) {
+        let body = self.json();
+        assert_eq!(body["status"], self.status.to_string(), "{}", self.text);
+        assert_eq!(body["schemas"], json!(["urn:ietf:params:scim:api:messages:2.0:Error"]));
+        assert_eq!(self.header("content-type"), "application/scim+json");
+        (self.status, body["scimType"].as_str().unwrap_or_default().to_owned())
+    }
+}
+
+impl World {
+    pub(crate) fn new() -> Self {
+        let realm = TestRealm::new(woad_http::tables());
+        realm.robot();
+        let token = realm.token(None, "scim:read scim:write", &[]);
+        let registry = Registry::new();
+        let services = Services::new(realm.store(), Metrics::register(&registry).unwrap());
+        let world = Self { realm, router: crate::router(services), token, base: "/scim/v2".to_owned(), registry };
+        world.person(ADMIN, "admin");
+        world.decided(|tx| user::set_authority(tx, &vo(), ADMIN, Authority::Administrator, true, &Caller::system()));
+        world
+    }
+
+    /// From now on a new identity manager of this id sends, at its own address.
+    pub(crate) fn become_manager(&mut self, id: &str) {
+        let (key, id) = (OpaqueToken::from_random(&[id.as_bytes()[0]; 32]), ManagerId::parse(id).unwrap());
+        let change = Change { preset: Some("scim".to_owned()), ..Change::default() };
+        self.decided(|tx| woad_identity_sources::save(tx, (&vo(), &id), &change, &Caller::system()));
+        self.decided(|tx| keys::add(tx, (&vo(), &id), (&key, 0), &Caller::system()));
+        (self.token, self.base) = (key.reveal().to_owned(), format!("/scim/v2/idm/{id}"));
+    }
+
+    /// What it sends with, and where.
+    pub(crate) fn sender(&self) -> (String, String) {
+        (self.token.clone(), self.base.clone())
+    }
+
+    /// From now on it sends with this, and there.
+    pub(crate) fn send_as(&mut self, token: &str, base: &str) {
+        (self.token, self.base) = (token.to_owned(), base.to_owned());
+    }
+
+    /// How many attributes of resources of this type were ignored, as the metric has it.
+    pub(crate) fn ignored(&self, resource: &str) -> u64 {
+        let text = prometheus::TextEncoder::new().encode_to_string(&self.registry.gather()).unwrap();
+        let name = format!("woad_scim_ignored_attributes_total{{resource=\"{resource}\"}} ");
+        text.lines().find_map(|line| line.strip_prefix(&name)).map_or(0, |count| count.parse().unwrap())
+    }
+
+    pub(crate) fn person(&self, id: UserId, name: &str) {
+        self.realm.person(id, name, "", None);
+    }
+
+    /// An access token of the client, about itself or about a person.
+    pub(crate) fn token(&self, about: Option<UserId>, scopes: &str) -> String {
+        self.realm.token(about, scopes, &[])
+    }
+
+    pub(crate) async fn send(
+        &self,
+        method: &str,
+        path: &str,
+        token: Option<&str>,
+        headers: &[(&str, &str)],
+        body: &str,
+    ) -> Answer {
+        let bearer = token.map(|token| format!("Bearer {token}"));
+        let mut all = headers.to_vec();
+        all.extend(bearer.as_deref().map(|bearer| ("authorization", bearer)));
+        if !body.is_empty() && !headers.iter().any(|(name, _)| *name == "content-type") {
+            all.push(("content-type", "application/scim+json"));
+        }
+        let answer = call(&self.router, method, &format!("{}{path}", self.base), &all, body).await;
+        assert!(answer.status < 500, "{method} {path}: {} {}", answer.status, answer.text);
+        answer
+    }
+
+    /// As the provisioning client.
+    pub(crate) async fn call(&self, method: &str, path: &str, body: &Value) -> Answer {
+        self.with(method, path, &[], body).await
+    }
+
+    /// The same with headers.
+    pub(crate) async fn with(&self, method: &str, path: &str, headers: &[(&str, &str)], body: &Value) -> Answer {
+        let body = if body.is_null() { String::new() } else { body.to_string() };
+        self.send(method, path, Some(&self.token), headers, &body).await
+    }
+
+    pub(crate) async fn get(&self, path: &str) -> Answer {
+        self.call("GET", path, &Value::Null).await
+    }
+
+    /// A list by a filter.
+    pub(crate) async fn find(&self, path: &str, filter: &str) -> Answer {
+        let filter = percent_encoding::utf8_percent_encode(filter, percent_encoding::NON_ALPHANUMERIC);
+        self.get(&format!("{path}?filter={filter}")).await
+    }
+
+    /// Sends a PATCH with this one operation.
+    pub(crate) async fn patch(&self, path: &str, operation: Value) -> Answer {
+        self.call("PATCH", path, &json!({ "schemas": [PATCH], "Operations": [operation] })).await
+    }
+
+    /// Makes a user with these attributes.
+    pub(crate) async fn user(&self, name: &str, more: Value) -> Answer {
+        let mut body = json!({ "schemas": [USER], "userName": name });
+        body.as_object_mut().unwrap().extend(more.as_object().cloned().unwrap_or_default());
+        self.call("POST", "/Users", &body).await
+    }
+
+    /// Makes a group with these attributes.
+    pub(crate) async fn group(&self, name: &str, more: Value) -> Answer {
+        let mut body = json!({ "schemas": [GROUP], "displayName": name });
+        body.as_object_mut().unwrap().extend(more.as_object().cloned().unwrap_or_default());
+        self.call("POST", "/Groups", &body).await
+    }
+}

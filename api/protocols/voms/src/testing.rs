@@ -1,0 +1,89 @@
+//! A realm with the VO `test.vo`, in which Alice of the test authority has groups and roles.
+
+use std::ops::Deref;
+
+use prometheus::Registry;
+use woad_http::Services;
+use woad_identity::group::{self, NewGroup};
+use woad_identity::user::{self, CertificateIdentity, Label, NewCertificate, Provenance};
+use woad_identity::voms::{self, SignerFiles, VoSettings};
+use woad_identity::{Caller, GroupId, UserId, VoName};
+use woad_test_realm::{TestRealm, vo as realm};
+
+pub(crate) const ALICE: UserId = UserId([1; 16]);
+pub(crate) const BEN: UserId = UserId([2; 16]);
+pub(crate) const AUTHORITY: &str = "/C=IT/O=Test Grid/CN=Test Grid CA";
+pub(crate) const ALICES_NAME: &str = "/C=IT/O=Test Grid/CN=Alice Example";
+
+const GROUPS: [(u8, &str, Option<u8>, &[&str]); 5] = [
+    (1, "test.vo", None, &[]),
+    (2, "production", Some(1), &[]),
+    (3, "production", Some(2), &["voms.role"]),
+    (4, "pilot", Some(1), &["voms.role"]),
+    (5, "analysis", Some(1), &["wlcg.optional-group"]),
+];
+
+/// Alice is in all groups but `production`'s role, Ben in none.
+pub(crate) struct World(TestRealm);
+
+impl Deref for World {
+    type Target = TestRealm;
+
+    fn deref(&self) -> &TestRealm {
+        &self.0
+    }
+}
+
+pub(crate) fn vo() -> VoName {
+    VoName::parse("test.vo").unwrap()
+}
+
+impl World {
+    pub(crate) fn new() -> Self {
+        let world = Self(TestRealm::new(woad_http::tables()));
+        let settings = VoSettings::at("voms.test.example", 15000);
+        world.decided(|tx| voms::create(tx, &realm(), &vo(), &settings, &Caller::system()));
+        let pem = |file: &str| std::fs::read_to_string(data(file)).unwrap();
+        let files = SignerFiles::read(&pem("pki/host.cert.pem"), Some(&pem("pki/host.key.pem"))).unwrap();
+        world.decided(|tx| voms::import(tx, &realm(), &vo(), &files, &Caller::system()));
+        for (id, name, parent, labels) in GROUPS {
+            let labels = labels.iter().map(|name| Label { name: (*name).to_owned(), ..Label::default() }).collect();
+            let (id, parent) = (GroupId([id; 16]), parent.map(|parent| GroupId([parent; 16])));
+            let new = NewGroup { id, name: name.to_owned(), parent, labels, ..NewGroup::default() };
+            world.decided(|tx| group::create(tx, &realm(), &new, &Caller::system()));
+        }
+        for (id, name) in [(ALICE, "alice"), (BEN, "ben")] {
+            world.person(id, name, "", None);
+        }
+        world.certificate(ALICE, ALICES_NAME, AUTHORITY);
+        for group in [2, 4, 5] {
+            world.join(ALICE, group);
+        }
+        world
+    }
+
+    pub(crate) fn join(&self, user: UserId, group: u8) {
+        let (group, by) = (GroupId([group; 16]), Provenance::Administrator);
+        self.decided(|tx| group::add_member(tx, &realm(), user, group, None, by, &Caller::system()));
+    }
+
+    pub(crate) fn certificate(&self, user: UserId, subject: &str, issuer: &str) {
+        let identity = CertificateIdentity::from_names(subject, issuer).unwrap();
+        let new = NewCertificate { identity, label: String::new(), primary: false };
+        let by = Provenance::Administrator;
+        self.decided(|tx| user::add_certificate(tx, &realm(), user, &new, by, &Caller::system()));
+    }
+
+    pub(crate) fn set(&self, change: impl Fn(&mut VoSettings)) {
+        self.decided(|tx| voms::update(tx, &realm(), &vo(), &change, None, &Caller::system()));
+    }
+
+    pub(crate) fn services(&self) -> Services {
+        Services::new(self.store(), woad_http::Metrics::register(&Registry::new()).unwrap())
+    }
+}
+
+/// A file of the test authority.
+pub(crate) fn data(file: &str) -> String {
+    format!("{}/../../../tests/voms/{file}", env!("CARGO_MANIFEST_DIR"))
+}

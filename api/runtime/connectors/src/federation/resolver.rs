@@ -1,0 +1,191 @@
+//! Looks for a trust chain, from an entity upwards, the shortest first (§10). Strangers say where to look, so there are limits.
+
+use std::collections::{HashMap, VecDeque};
+use std::time::Duration;
+
+use bytes::Bytes;
+use http::header::ACCEPT;
+use http::{HeaderMap, HeaderValue, Method, StatusCode};
+use woad_identity::federation::Anchor;
+use woad_identity::text::one_line;
+use woad_identity_sources::federation::{Chain, Members, Statement, configuration_url};
+use woad_outgoing::{Call, Outgoing, Purpose, Trust};
+
+/// Documents that are fetched for one entity, its trust marks included.
+const MAX_FETCHED: usize = 32;
+/// Bytes of each.
+const MAX_BYTES: usize = 64 * 1024;
+/// Superiors between an entity and its anchor.
+const MAX_INTERMEDIATES: usize = 4;
+/// Ways upwards that are tried. Superiors that name each other make many out of few documents.
+const MAX_WAYS: usize = 64;
+/// For all of it: somebody waits.
+const LONGEST: Duration = Duration::from_secs(8);
+/// Reasons that are told.
+const MAX_REASONS: usize = 4;
+
+/// What an entity has to be.
+#[derive(Clone, Copy)]
+pub(crate) struct Wanted<'a> {
+    pub(crate) anchors: &'a [Anchor],
+    /// Its type.
+    pub(crate) kind: &'a str,
+    /// The types of the trust marks that it needs, between blanks.
+    pub(crate) marks: &'a str,
+}
+
+/// An entity that is what was wanted.
+pub(crate) struct Resolved {
+    pub(crate) chain: Chain,
+    pub(crate) metadata: Members,
+    /// When the chain or one of the marks ends.
+    pub(crate) ends: u64,
+}
+
+/// The ways from one entity that are not tried yet.
+struct Search {
+    own: Statement,
+    /// Each with the statements so far, and the superior to be asked next.
+    ways: VecDeque<(Vec<Statement>, String)>,
+    tried: usize,
+}
+
+impl Search {
+    fn from(own: Statement) -> Self {
+        let ways = own.superiors().take(MAX_WAYS).map(|id| (Vec::new(), id.to_owned())).collect();
+        Self { own, ways, tried: 0 }
+    }
+}
+
+/// For one entity.
+pub(crate) struct Resolver<'a> {
+    outgoing: &'a Outgoing,
+    purpose: Purpose,
+    /// Authorities for https beside the node's, in PEM.
+    certificates: &'a str,
+    now: u64,
+    fetched: HashMap<String, Result<String, String>>,
+    /// Why the ways so far have led nowhere.
+    reasons: Vec<String>,
+}
+
+impl<'a> Resolver<'a> {
+    pub(crate) fn new(outgoing: &'a Outgoing, purpose: Purpose, certificates: &'a str, now: u64) -> Self {
+        Self { outgoing, purpose, certificates, now, fetched: HashMap::new(), reasons: Vec::new() }
+    }
+
+    async fn fetch(&mut self, url: &str) -> Result<String, String> {
+        if let Some(known) = self.fetched.get(url) {
+            return known.clone();
+        }
+        if self.fetched.len() >= MAX_FETCHED {
+            return Err(format!("more than {MAX_FETCHED} statements would have to be fetched"));
+        }
+        let headers =
+            HeaderMap::from_iter([(ACCEPT, HeaderValue::from_static("application/entity-statement+jwt, */*;q=0.5"))]);
+        let trust = Trust { certificates: self.certificates, identity: "" };
+        let call = Call { method: Method::GET, url, headers, body: Bytes::new(), longest: MAX_BYTES, trust };
+        let got = match self.outgoing.call(self.purpose, call).await {
+            Ok(answer) if answer.status == StatusCode::OK => Ok(String::from_utf8_lossy(&answer.body).into_owned()),
+            Ok(answer) => Err(format!("{url} answers {}", answer.status)),
+            // More would tell strangers what this node can reach.
+            Err(error) => {
+                tracing::info!(reason = %error, "a statement of a federation can't be fetched");
+                Err(format!("{url} can't be fetched"))
+            }
+        };
+        self.fetched.insert(url.to_owned(), got.clone());
+        got
+    }
+
+    async fn configuration(&mut self, id: &str) -> Result<Statement, String> {
+        let read = Statement::configuration(&self.fetch(&configuration_url(id)).await?, self.now)?;
+        if read.subject() == id { Ok(read) } else { Err(format!("{id} calls itself {}", read.subject())) }
+    }
+
+    /// Goes one step up. Returns the chain, if it has reached an anchor.
+    async fn step(
+        &mut self,
+        search: &mut Search,
+        (mut above, superior): (Vec<Statement>, String),
+        anchors: &[Anchor],
+    ) -> Result<Option<Chain>, String> {
+        let own = self.configuration(&superior).await?;
+        let url = own.url_about(above.last().map_or(search.own.subject(), Statement::issuer));
+        let url = url.ok_or_else(|| format!("{superior} has no federation_fetch_endpoint"))?;
+        above.push(Statement::parse(&self.fetch(&url).await?, self.now)?);
+        if above.len() <= MAX_INTERMEDIATES {
+            let is_new = |id: &&str| *id != superior && above.iter().all(|below| below.subject() != *id);
+            let room = MAX_WAYS.saturating_sub(search.tried + search.ways.len());
+            search.ways.extend(own.superiors().filter(is_new).take(room).map(|id| (above.clone(), id.to_owned())));
+        }
+        let anchor = anchors.iter().find(|anchor| anchor.id == superior);
+        anchor.map(|anchor| Chain::verify(search.own.clone(), above, (own, anchor))).transpose()
+    }
+
+    async fn next(&mut self, search: &mut Search, anchors: &[Anchor]) -> Option<Chain> {
+        while let Some(way) = search.ways.pop_front() {
+            search.tried += 1;
+            match self.step(search, way, anchors).await {
+                Ok(Some(chain)) => return Some(chain),
+                Ok(None) => {}
+                Err(why) => self.reasons.push(why),
+            }
+        }
+        None
+    }
+
+    /// When the entity's mark of a type ends, if it has one whose issuer is under the same anchor.
+    async fn mark(&mut self, chain: &Chain, kind: &str, anchors: &[Anchor]) -> Option<u64> {
+        for mark in chain.marks(kind, self.now) {
+            if chain.has_issued(&mark) {
+                return Some(mark.ends);
+            }
+            let Ok(mut search) = self.configuration(&mark.issuer).await.map(Search::from) else { continue };
+            while let Some(its) = self.next(&mut search, anchors).await {
+                if its.anchor() == chain.anchor() && its.has_issued(&mark) {
+                    return Some(mark.ends.min(its.ends()));
+                }
+            }
+        }
+        None
+    }
+
+    async fn judge(&mut self, chain: Chain, wanted: Wanted<'_>) -> Result<Resolved, String> {
+        let (metadata, mut ends) = (chain.metadata(wanted.kind)?, chain.ends());
+        for kind in wanted.marks.split_whitespace() {
+            let until = self.mark(&chain, kind, wanted.anchors).await;
+            ends = ends
+                .min(until.ok_or_else(|| format!("it has no trust mark {kind} that counts under {}", chain.anchor()))?);
+        }
+        Ok(Resolved { chain, metadata, ends })
+    }
+
+    /// The first chain under which an entity is what is wanted. `own` is its configuration, if it has sent one.
+    pub(crate) async fn resolve(
+        mut self,
+        id: &str,
+        own: Option<Statement>,
+        wanted: Wanted<'_>,
+    ) -> Result<Resolved, String> {
+        let look = async {
+            let mut search = Search::from(if let Some(own) = own { own } else { self.configuration(id).await? });
+            while let Some(chain) = self.next(&mut search, wanted.anchors).await {
+                match self.judge(chain, wanted).await {
+                    Ok(resolved) => return Ok(resolved),
+                    Err(why) => self.reasons.insert(0, why),
+                }
+            }
+            self.reasons.truncate(MAX_REASONS);
+            Err(if self.reasons.is_empty() {
+                "none of its superiors leads to a trust anchor of ours".to_owned()
+            } else {
+                self.reasons.join("; ")
+            })
+        };
+        let done = tokio::time::timeout(LONGEST, Box::pin(look))
+            .await
+            .unwrap_or_else(|_| Err("its federation is too slow".to_owned()));
+        done.map_err(|why| one_line(&why, 1000))
+    }
+}

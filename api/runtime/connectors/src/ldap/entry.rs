@@ -1,0 +1,195 @@
+//! An entry of a directory.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use ldap3::asn1::StructureTag;
+use uuid::Uuid;
+use woad_identity_sources::Claims;
+
+use crate::fault::Fault;
+
+/// Begins a value that is no text.
+pub(super) const BINARY: &str = "hex:";
+/// Active Directory's lasting id. It is shown as its own tools show it.
+pub(super) const GUID: &str = "objectguid";
+/// Its security identifier, whose last four bytes are the number within the domain.
+pub(super) const SID: &str = "objectsid";
+/// The bit of `userAccountControl` that disables an account.
+const DISABLED: i64 = 0x2;
+/// From 1601, when Windows begins to count, to 1970, in ms.
+const WINDOWS_EPOCH_MS: u64 = 11_644_473_600_000;
+
+pub(super) fn malformed() -> Fault {
+    Fault::Answer("the directory's answer is malformed".to_owned())
+}
+
+/// See the module's documentation.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Entry {
+    pub(crate) dn: String,
+    /// By their names in lower case.
+    attributes: BTreeMap<String, Vec<String>>,
+    /// Attributes of which only a part has come, each with the number of its next value.
+    pub(super) unfinished: Vec<(String, u64)>,
+}
+
+fn hex(bytes: &[u8]) -> String {
+    bytes.iter().fold(String::new(), |mut text, byte| {
+        let _ = write!(text, "{byte:02x}");
+        text
+    })
+}
+
+fn text(name: &str, value: Vec<u8>) -> String {
+    match <[u8; 16]>::try_from(value.as_slice()) {
+        Ok(guid) if name == GUID => Uuid::from_bytes_le(guid).to_string(),
+        _ if name == SID => format!("{BINARY}{}", hex(&value)),
+        _ => String::from_utf8(value).unwrap_or_else(|error| format!("{BINARY}{}", hex(error.as_bytes()))),
+    }
+}
+
+impl Entry {
+    /// Reads a `SearchResultEntry` (RFC 4511 §4.5.2).
+    pub(super) fn parse(tag: StructureTag) -> Option<Self> {
+        let mut parts = tag.match_id(4)?.expect_constructed()?.into_iter();
+        let mut entry = Self { dn: String::from_utf8(parts.next()?.expect_primitive()?).ok()?, ..Self::default() };
+        for attribute in parts.next()?.expect_constructed()? {
+            let mut parts = attribute.expect_constructed()?.into_iter();
+            let description = String::from_utf8(parts.next()?.expect_primitive()?).ok()?.to_ascii_lowercase();
+            let name = match description.split_once(";range=") {
+                None => &description,
+                Some((name, range)) if range.ends_with("-*") => name,
+                Some((name, range)) => {
+                    entry
+                        .unfinished
+                        .push((name.to_owned(), range.split_once('-')?.1.parse::<u64>().ok()?.checked_add(1)?));
+                    name
+                }
+            };
+            let values = entry.attributes.entry(name.to_owned()).or_default();
+            for value in parts.next()?.expect_constructed()? {
+                values.push(text(name, value.expect_primitive()?));
+            }
+        }
+        Some(entry)
+    }
+
+    /// Adds a further part of its values.
+    pub(super) fn extend(&mut self, part: Self) {
+        self.unfinished.extend(part.unfinished);
+        for (name, values) in part.attributes {
+            self.attributes.entry(name).or_default().extend(values);
+        }
+    }
+
+    pub(super) fn has(&self, name: &str) -> bool {
+        self.attributes.contains_key(&name.to_ascii_lowercase())
+    }
+
+    pub(super) fn all(&self, name: &str) -> &[String] {
+        self.attributes.get(&name.to_ascii_lowercase()).map_or(&[], Vec::as_slice)
+    }
+
+    pub(super) fn first(&self, name: &str) -> Option<&str> {
+        self.all(name).first().map(String::as_str)
+    }
+
+    /// Whether Active Directory lets this account in no more.
+    pub(super) fn is_disabled(&self, now_ms: u64) -> bool {
+        let flags = self.first("userAccountControl").and_then(|flags| flags.parse::<i64>().ok());
+        // In steps of 100 ns; zero: never.
+        let ends = self.first("accountExpires").and_then(|ends| ends.parse::<u64>().ok()).filter(|ends| *ends != 0);
+        flags.is_some_and(|flags| flags & DISABLED != 0)
+            || ends.is_some_and(|ends| ends / 10_000 <= now_ms + WINDOWS_EPOCH_MS)
+    }
+
+    /// The security identifier of its primary group, whose members Active Directory does not list.
+    pub(super) fn primary_group(&self) -> Option<String> {
+        let (own, number) = (self.first(SID)?, self.first("primaryGroupID")?.parse::<u32>().ok()?);
+        Some(format!("{}{}", own.get(..own.len().checked_sub(8)?)?, hex(&number.to_le_bytes())))
+    }
+
+    pub(super) fn into_claims(self) -> Claims {
+        Claims::of_attributes(self.attributes.into_iter().chain([("dn".to_owned(), vec![self.dn])]))
+    }
+}
+
+/// The parts of a distinguished name (RFC 4514), each as `type=value` without escapes and needless blanks.
+pub(super) fn parts_of(dn: &str) -> Vec<String> {
+    let (mut parts, mut part, mut rest) = (Vec::new(), Vec::new(), dn.as_bytes());
+    let digit = |byte: &u8| char::from(*byte).to_digit(16).and_then(|digit| u8::try_from(digit).ok());
+    loop {
+        rest = match rest {
+            [b'\\', high, low, rest @ ..] if digit(high).and(digit(low)).is_some() => {
+                part.extend(digit(high).zip(digit(low)).map(|(high, low)| high * 16 + low));
+                rest
+            }
+            [b',', rest @ ..] => {
+                parts.push(std::mem::take(&mut part));
+                rest
+            }
+            [b'\\', byte, rest @ ..] | [byte, rest @ ..] => {
+                part.push(*byte);
+                rest
+            }
+            [] => break,
+        };
+    }
+    let plain = |part: Vec<u8>| {
+        let part = String::from_utf8_lossy(&part);
+        let (kind, value) = part.split_once('=').unwrap_or(("", &part));
+        format!("{}={}", kind.trim(), value.trim())
+    };
+    parts.into_iter().chain([part]).map(plain).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use proptest::proptest;
+
+    use super::*;
+
+    fn entry(attributes: &[(&str, &str)]) -> Entry {
+        let attributes = attributes.iter().map(|(name, value)| (name.to_ascii_lowercase(), vec![(*value).to_owned()]));
+        Entry { attributes: attributes.collect(), ..Entry::default() }
+    }
+
+    #[test]
+    fn one_bit_or_a_past_end_disables_whatever_else_is_set() {
+        let now_ms = 1_800_000_000_000;
+        for (name, value, disabled) in [
+            ("userAccountControl", "512", false),
+            ("userAccountControl", "514", true),
+            ("userAccountControl", "546", true),
+            ("userAccountControl", "66048", false),
+            ("accountExpires", "0", false),
+            ("accountExpires", "9223372036854775807", false),
+            ("accountExpires", "134444736000000000", true),
+            ("accountExpires", "134444736000010000", false),
+        ] {
+            assert_eq!(entry(&[(name, value)]).is_disabled(now_ms), disabled, "{name}: {value}");
+        }
+    }
+
+    #[test]
+    fn the_primary_group_is_in_the_same_domain() {
+        let person = entry(&[(SID, "hex:010500000000000515000000aa4f040000"), ("primaryGroupID", "513")]);
+        assert_eq!(person.primary_group().unwrap(), "hex:010500000000000515000000aa01020000");
+    }
+
+    #[test]
+    fn a_name_has_the_same_parts_however_it_is_escaped() {
+        let parts = ["cn=Müller, Jö (x)", "dc=org"];
+        assert_eq!(parts_of(r"cn=Müller\, Jö (x),dc=org"), parts);
+        assert_eq!(parts_of(r"cn = M\C3\BCller\2C J\c3\b6 (x), dc=org"), parts);
+        assert_ne!(parts_of(r"cn=a\,dc=org"), parts_of("cn=a,dc=org"));
+    }
+
+    proptest! {
+        #[test]
+        fn any_text_has_parts(dn in r"[\\,=a1 é]{0,12}") {
+            assert!(!parts_of(&dn).is_empty());
+        }
+    }
+}

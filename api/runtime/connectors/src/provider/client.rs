@@ -1,0 +1,119 @@
+//! Posting to a provider as its client.
+
+use aws_lc_rs::rand::SystemRandom;
+use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, RSA_PKCS1_SHA256, RsaKeyPair};
+use base64::Engine as _;
+use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD};
+use http::StatusCode;
+use rustls_pki_types::PrivatePkcs8KeyDer;
+use rustls_pki_types::pem::PemObject as _;
+use serde_json::{Map, Value, json};
+use url::form_urlencoded::{Serializer, byte_serialize};
+use woad_identity::text::one_line;
+use woad_identity_sources::federation::own;
+use woad_identity_sources::{InvalidSetting, Source, setting};
+use zeroize::Zeroizing;
+
+use crate::fault::Fault;
+use crate::remote::{Https, Remote};
+
+/// For how many seconds what we sign counts.
+const LIFE: u64 = 300;
+
+type Parameters = Vec<(&'static str, String)>;
+
+/// A JWT with these claims, signed by our private key: RS256 or ES256, whichever the key is for.
+fn signed(source: &Source, claims: &Value) -> Option<String> {
+    if own::is_federated(source) {
+        return own::client_key(source)?.sign("JWT", claims);
+    }
+    let der = PrivatePkcs8KeyDer::from_pem_slice(source.secret(setting::PRIVATE_KEY).as_bytes()).ok()?;
+    let input = |alg: &str| {
+        let mut header = Map::from_iter([("alg".to_owned(), alg.into())]);
+        header.extend(
+            Some(source.text(setting::KEY_ID)).filter(|id| !id.is_empty()).map(|id| ("kid".to_owned(), id.into())),
+        );
+        [Value::Object(header).to_string(), claims.to_string()]
+            .map(|part| BASE64_URL_SAFE_NO_PAD.encode(part))
+            .join(".")
+    };
+    let (input, signature) = if let Ok(key) = RsaKeyPair::from_pkcs8(der.secret_pkcs8_der()) {
+        let (input, mut signature) = (input("RS256"), vec![0; key.public_modulus_len()]);
+        key.sign(&RSA_PKCS1_SHA256, &SystemRandom::new(), input.as_bytes(), &mut signature).ok()?;
+        (input, signature)
+    } else {
+        let (key, input) =
+            (EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, der.secret_pkcs8_der()).ok()?, input("ES256"));
+        let signature = key.sign(&SystemRandom::new(), input.as_bytes()).ok()?.as_ref().to_vec();
+        (input, signature)
+    };
+    Some(format!("{input}.{}", BASE64_URL_SAFE_NO_PAD.encode(signature)))
+}
+
+/// The header and the parameters by which we prove who we are. `now` is in seconds.
+fn credentials(source: &Source, audience: &str, now: u64) -> Result<(String, Parameters), Fault> {
+    let (id, secret) = (source.text(setting::CLIENT_ID), source.secret(setting::CLIENT_SECRET));
+    let why = "a private key in PEM (PKCS 8), RSA or P-256".to_owned();
+    let sign = |claims| signed(source, &claims).ok_or(InvalidSetting { setting: setting::PRIVATE_KEY.name, why });
+    let named = ("client_id", id.to_owned());
+    let parameters = match source.text(setting::CLIENT_AUTH) {
+        "post" => vec![named, ("client_secret", secret.to_owned())],
+        "apple" => {
+            let (team, apple) = (source.text(setting::TEAM_ID), source.text(setting::ISSUER));
+            vec![
+                named,
+                (
+                    "client_secret",
+                    sign(json!({ "iss": team, "sub": id, "aud": apple, "iat": now, "exp": now + LIFE }))?,
+                ),
+            ]
+        }
+        "private-key" | "federation" => {
+            let jti = uuid::Uuid::new_v4().to_string();
+            let assertion =
+                sign(json!({ "iss": id, "sub": id, "aud": audience, "jti": jti, "iat": now, "exp": now + LIFE }))?;
+            let kind = "urn:ietf:params:oauth:client-assertion-type:jwt-bearer".to_owned();
+            vec![named, ("client_assertion_type", kind), ("client_assertion", assertion)]
+        }
+        _ => {
+            // RFC 6749 §2.3.1.
+            let pair = [id, secret].map(|part| byte_serialize(part.as_bytes()).collect::<String>()).join(":");
+            return Ok((format!("Basic {}", BASE64_STANDARD.encode(pair)), Vec::new()));
+        }
+    };
+    Ok((String::new(), parameters))
+}
+
+impl Remote {
+    /// Checks that our credentials can be put together.
+    pub(crate) fn try_credentials(&self) -> Result<(), Fault> {
+        credentials(self.source(), "", 0).map(drop)
+    }
+
+    /// Posts a form with our credentials, and reads the answer to a request that succeeded. `audience` is for an assertion.
+    pub(super) async fn post(
+        &self,
+        (url, audience): (&str, &str),
+        form: &[(&str, &str)],
+        now: u64,
+    ) -> Result<Map<String, Value>, Fault> {
+        let (authorization, own) = credentials(self.source(), audience, now)?;
+        let (authorization, form) = (
+            Zeroizing::new(authorization),
+            Serializer::new(String::new()).extend_pairs(form).extend_pairs(own).finish(),
+        );
+        let answer =
+            self.https(Https { url, authorization: &authorization, form: &Zeroizing::new(form), identity: "" }).await?;
+        let body: Option<Map<String, Value>> = serde_json::from_slice(&answer.body).ok();
+        // GitHub answers errors with 200.
+        let error = body.as_ref().and_then(|body| body.get("error")?.as_str()).map(|error| one_line(error, 80));
+        match (body, error) {
+            (Some(body), None) if answer.status == StatusCode::OK => Ok(body),
+            (_, error) => Err(Fault::Answer(format!(
+                "{url} answers {}: {}",
+                answer.status,
+                error.as_deref().unwrap_or("no JSON")
+            ))),
+        }
+    }
+}

@@ -1,0 +1,64 @@
+//! Suspending those who are gone from a directory or disabled there, after a search that has ended well.
+
+use raft_store_core::{Freshness, Stored, Tx};
+use woad_identity::realm::Realms;
+use woad_identity_sources::Outcome;
+use woad_identity_sources::runs::{self, Plan};
+
+use super::writer::Writer;
+use crate::fault::Fault;
+
+/// Accounts that are read at once.
+const PAGE: usize = 500;
+/// People who are suspended in one transaction.
+const BATCH: usize = 16;
+
+/// Counts the manager's people who are not suspended. After a full search, those whom it did not list are leaving.
+async fn count(writer: &mut Writer<'_>) -> Result<u64, Fault> {
+    let (source, began_ms) = (writer.source, writer.report.began_ms);
+    let (mut after, mut all) = (None, 0);
+    loop {
+        let page = writer.asker.view(Freshness::Linearizable, |view| source.people(view, after, PAGE)).await?;
+        let Some(last) = page.last() else { return Ok(all) };
+        after = Some(last.key.1);
+        for Stored { key: (_, id), row, .. } in page {
+            let Some(managed) = row.managed.filter(|managed| !managed.suspended) else { continue };
+            all += 1;
+            // Somebody may have signed in for the first time while the directory was read.
+            let is_newer = managed.vouched_ms.max(managed.read_ms) > began_ms;
+            if writer.report.full && !is_newer && !writer.listed.contains(&id) {
+                writer.leaving.push(id);
+            }
+        }
+    }
+}
+
+/// Suspends them, unless they are so many that somebody has to agree first.
+pub(super) async fn suspend(writer: &mut Writer<'_>, plan: &Plan) -> Result<(), Fault> {
+    if !writer.report.full && writer.leaving.is_empty() {
+        return Ok(());
+    }
+    let all = count(writer).await?;
+    let leaving = std::mem::take(&mut writer.leaving);
+    if !plan.may_suspend(leaving.len() as u64, all) {
+        writer.report.waiting = leaving.len() as u64;
+        return Ok(());
+    }
+    let (asker, source, read_ms) = (writer.asker, writer.source, writer.report.began_ms);
+    for batch in leaving.chunks(BATCH) {
+        let each = |tx: &mut Tx<'_>, _: &Stored<Realms>| {
+            let (mut notes, mut suspended) = (Vec::new(), 0);
+            for id in batch {
+                let outcome = woad_identity_sources::suspend(tx, source, (*id, read_ms), &mut notes, &asker.caller)?;
+                suspended += u64::from(outcome == Outcome::Suspended);
+            }
+            Ok((notes, suspended))
+        };
+        let (notes, suspended) = asker.transact(source, writer.mode(), each).await?;
+        writer.report.suspended += suspended;
+        for note in &notes {
+            runs::note(&mut writer.report, note);
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,38 @@
+//! What is wrong with the answers, in the words of whoever gave them.
+
+use woad_http::Form;
+use woad_identity::client::{InvalidClient, is_redirect_uri};
+use woad_ui::faults::Faults;
+use woad_ui::text::Lang;
+
+use super::addresses::addresses;
+use super::questions::{ADDRESSES, CONTACTS, HOME, NAME, SCOPE};
+
+/// The id of the whole form, for what belongs to none of its fields.
+pub(crate) const FORM: &str = "application";
+
+/// What the domain refuses, beside the field that it is about.
+pub(crate) fn faults(lang: Lang, form: &Form, invalid: &InvalidClient) -> Faults {
+    if invalid.needs_administrator() {
+        let inputs =
+            [("client_name", NAME), ("redirect_uris", ADDRESSES), ("client_uri", HOME), ("contacts", CONTACTS)];
+        let input = inputs.into_iter().find(|(field, _)| *field == invalid.field).map_or(FORM, |(_, input)| input);
+        return Faults::one(input, lang.text("client-form-needs-administrator"));
+    }
+    match invalid.field {
+        "client_name" => Faults::one(NAME, lang.text("client-form-wrong-name")),
+        "redirect_uris" => {
+            let all = addresses(form.get(ADDRESSES).unwrap_or_default());
+            let words = match all.iter().find(|address| !is_redirect_uri(address)) {
+                Some(address) => lang.with("client-form-wrong-address", "address", address.as_str()),
+                None if all.is_empty() => lang.text("client-form-no-address"),
+                None => lang.text("client-form-many-addresses"),
+            };
+            Faults::one(ADDRESSES, words)
+        }
+        "scope" => Faults::one(SCOPE, lang.text("client-form-wrong-scope")),
+        "client_uri" => Faults::one(HOME, lang.text("client-form-wrong-home")),
+        "contacts" => Faults::one(CONTACTS, lang.text("client-form-wrong-contacts")),
+        _ => Faults::one(FORM, lang.with("client-form-wrong", "what", invalid.to_string())),
+    }
+}

@@ -1,0 +1,69 @@
+//! Finds out whom somebody means, by what they typed: a user name, an address, or a part of a name.
+
+use raft_store_core::{Abort, Stored, View};
+use woad_enrolment::group_request::called;
+use woad_identity::UserId;
+use woad_identity::access::Seen;
+use woad_identity::listing::OfRealm;
+use woad_identity::listing::people::Query;
+use woad_identity::text::trimmed;
+use woad_identity::user::Users;
+use woad_ui::input::{Choice, Input, Typed};
+use woad_ui::text::Lang;
+
+/// People among whom somebody chooses.
+const FEW: usize = 10;
+
+/// Who may be meant.
+#[derive(Debug)]
+pub(super) enum Whom {
+    /// This person: nobody else has the name or address.
+    One(UserId),
+    /// Somebody among these, to be chosen; at most [`FEW`].
+    Several(Vec<Stored<Users>>),
+    /// Nobody is called so.
+    Nobody,
+}
+
+/// Looks for a person.
+pub(super) fn look(seen: Seen<'_, View<'_>>, lists: &OfRealm, text: &str) -> Result<Whom, Abort> {
+    // As programs for mail copy it: `Mira Vogt <mira@example.org>`.
+    let address = text.split_once('<').and_then(|(_, rest)| rest.split_once('>')).map(|(address, _)| address);
+    let text = trimmed(address.unwrap_or(text));
+    if let Some(person) = seen.user_by_name(text)? {
+        return Ok(Whom::One(person.key.1));
+    }
+    let mut found = seen.users_by_email(text)?;
+    if let [person] = found.as_slice() {
+        return Ok(Whom::One(person.key.1));
+    }
+    if found.is_empty() {
+        let words = Query::words(text);
+        if words.is_empty() {
+            return Ok(Whom::Nobody);
+        }
+        for id in (Query { words, summary_only: seen.is_summary_only(), count: FEW, ..Query::default() })
+            .page(&lists.users)
+            .ids
+        {
+            found.extend(seen.user(UserId(id))?);
+        }
+    }
+    found.truncate(FEW);
+    Ok(if found.is_empty() { Whom::Nobody } else { Whom::Several(found) })
+}
+
+/// The question which of these people is meant by a text. The field's value is the id of the one who was chosen.
+pub(super) fn question(lang: Lang, id: &str, text: &str, people: &[Stored<Users>]) -> Input {
+    let choice = |person: &Stored<Users>| {
+        let email = person.row.primary_email().map(|email| email.value.clone());
+        let known = [Some(person.row.user_name.clone()), email];
+        Choice {
+            value: person.key.1.to_string(),
+            words: called(&person.row),
+            hint: known.into_iter().flatten().collect::<Vec<_>>().join(" · "),
+        }
+    };
+    let choices = people.iter().map(choice).collect();
+    Input { typed: Typed::Radio(choices), ..Input::line(id, lang.with("group-page-whom", "text", text), "off") }
+}

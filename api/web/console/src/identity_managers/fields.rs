@@ -1,0 +1,206 @@
+//! An identity manager's settings as the fields of a form, and back.
+
+use std::collections::BTreeMap;
+
+use woad_http::Form;
+use woad_identity_sources::setting::{self, Kind, SETTINGS, Setting, Type};
+use woad_ui::input::{Choice, Input, Typed};
+use woad_ui::text::Lang;
+use zeroize::Zeroizing;
+
+/// The messages that settings and their choices are called by.
+const WORDS: &[&str] = &[
+    "idm-set-name",
+    "idm-set-enabled",
+    "idm-set-servers",
+    "idm-set-bind-dn",
+    "idm-set-bind-password",
+    "idm-set-base",
+    "idm-set-filter",
+    "idm-set-login-attributes",
+    "idm-set-group-base",
+    "idm-set-group-filter",
+    "idm-set-group-member",
+    "idm-set-group-name",
+    "idm-set-nesting",
+    "idm-set-active-directory",
+    "idm-set-page-size",
+    "idm-set-sync-every",
+    "idm-set-changes-every",
+    "idm-set-changed-attribute",
+    "idm-set-issuer",
+    "idm-set-tenants",
+    "idm-set-client-id",
+    "idm-set-client-secret",
+    "idm-set-client-auth",
+    "idm-set-private-key",
+    "idm-set-key-id",
+    "idm-set-team-id",
+    "idm-set-trust-anchors",
+    "idm-set-trust-marks",
+    "idm-set-scopes",
+    "idm-set-algorithms",
+    "idm-set-callback",
+    "idm-set-form-post",
+    "idm-set-authorization-url",
+    "idm-set-token-url",
+    "idm-set-userinfo-url",
+    "idm-set-keys-url",
+    "idm-set-button",
+    "idm-set-newcomers",
+    "idm-set-local-passwords",
+    "idm-set-second-factor",
+    "idm-set-introspection",
+    "idm-set-vouches-for",
+    "idm-set-scim",
+    "idm-set-endpoint",
+    "idm-set-endpoint-user",
+    "idm-set-endpoint-password",
+    "idm-set-endpoint-identity",
+    "idm-set-certificate",
+    "idm-set-secret-ends",
+    "idm-set-max-age",
+    "idm-set-keep-for",
+    "idm-set-id-from",
+    "idm-set-user-name-from",
+    "idm-set-profile",
+    "idm-set-attributes",
+    "idm-set-trust-addresses",
+    "idm-set-require",
+    "idm-set-require-message",
+    "idm-set-groups-from",
+    "idm-set-groups-absent",
+    "idm-set-group-parent",
+    "idm-set-groups-include",
+    "idm-set-groups-exclude",
+    "idm-set-group-map",
+    "idm-set-strict-names",
+    "idm-set-default-groups",
+    "idm-set-equal-names",
+    "idm-set-equal-addresses",
+    "idm-set-move-from",
+    "idm-set-metadata",
+    "idm-set-metadata-urls",
+    "idm-set-mdq-url",
+    "idm-set-metadata-certificates",
+    "idm-set-federation",
+    "idm-set-institutes",
+    "idm-set-categories",
+    "idm-set-entity-id",
+    "idm-set-saml-key",
+    "idm-set-name-id",
+    "idm-set-authn-contexts",
+    "idm-set-single-logout",
+    "idm-set-assurance-from",
+    "idm-choice-any",
+    "idm-choice-own",
+    "idm-choice-create",
+    "idm-choice-register",
+    "idm-choice-refuse",
+    "idm-choice-none",
+    "idm-choice-keep",
+    "idm-choice-suffix",
+    "idm-choice-omit",
+    "idm-choice-share",
+];
+
+/// The settings that a form begins with.
+pub(super) struct Stored {
+    pub(super) kind: Kind,
+    /// Those that are no secrets; what is not there has its default.
+    pub(super) values: BTreeMap<&'static str, String>,
+    /// The names of the secrets that are set.
+    pub(super) secrets: Vec<String>,
+}
+
+/// What a setting or a choice is called; a term of a protocol stays as it is.
+pub(super) fn words(lang: Lang, prefix: &str, name: &str) -> String {
+    let key = format!("{prefix}{}", name.replace('_', "-"));
+    if WORDS.contains(&key.as_str()) { lang.text(&key) } else { name.to_owned() }
+}
+
+fn has_lines(one: &Setting) -> bool {
+    matches!(one.value, Type::Lines | Type::Pem | Type::Xml)
+        || [setting::PRIVATE_KEY, setting::SAML_KEY, setting::ENDPOINT_IDENTITY].contains(&one)
+}
+
+/// The name of its field. A page that keeps what was typed leaves out those with `secret` in theirs.
+pub(super) fn id(setting: &Setting) -> String {
+    let (lines, secret) =
+        (if has_lines(setting) { "lines-" } else { "" }, if setting.value == Type::Secret { "secret-" } else { "" });
+    format!("{lines}{secret}{}", setting.name)
+}
+
+/// The heading under which a setting is folded away.
+pub(super) fn fold(one: &Setting) -> &'static str {
+    let of_people = SETTINGS.iter().skip_while(|other| **other != setting::ID_FROM).any(|other| *other == one);
+    if one.name.contains("group") || [setting::NESTING, setting::STRICT_NAMES].contains(&one) {
+        "idm-its-groups"
+    } else if of_people || [setting::NEWCOMERS, setting::LOCAL_PASSWORDS].contains(&one) {
+        "idm-its-people"
+    } else {
+        "idm-connection"
+    }
+}
+
+impl Stored {
+    /// Those that this kind has.
+    pub(super) fn settings(&self) -> impl Iterator<Item = &'static Setting> {
+        SETTINGS.iter().copied().filter(|setting| setting.kinds.contains(&self.kind))
+    }
+
+    /// As a form has it: a box that is not ticked is empty.
+    fn value(&self, setting: &Setting) -> &str {
+        let value = self.values.get(setting.name).map_or(setting.default, String::as_str);
+        if setting.value == Type::Switch && value != "true" { "" } else { value }
+    }
+
+    /// A field with what was typed, if the form was sent. No secret is ever written into a page.
+    pub(super) fn input(&self, lang: Lang, setting: &Setting, form: &Form) -> Input {
+        let (id, label) = (id(setting), words(lang, "idm-set-", setting.name));
+        let line = Input {
+            required: false,
+            max: if setting.value == Type::Xml { 131_072 } else { 32_768 },
+            ..Input::line(&id, label, "off")
+        };
+        let typed = match setting.value {
+            _ if has_lines(setting) => Typed::Lines,
+            Type::Switch => Typed::Tick,
+            Type::Choice(all) => {
+                Typed::Select(all.iter().map(|one| Choice::new(*one, words(lang, "idm-choice-", one))).collect())
+            }
+            Type::Number(..) => Typed::Line("numeric"),
+            // Nothing is to be corrected in names for programs.
+            _ if ![setting::NAME, setting::REQUIRE_MESSAGE].contains(&setting) => Typed::Line("url"),
+            _ => Typed::Line("text"),
+        };
+        if setting.value == Type::Secret {
+            let hint = if self.secrets.iter().any(|name| name == setting.name) {
+                lang.text("idm-secret-set")
+            } else {
+                String::new()
+            };
+            return Input { typed, hint, complete: "new-password", ..line };
+        }
+        let hint = match setting.name {
+            "servers" => "ldaps://dc1.example.org ldaps://dc2.example.org",
+            "bind_dn" => "cn=woad,ou=services,dc=example,dc=org",
+            "base" => "dc=example,dc=org",
+            "require" => r#"and(has(email), matches(hd, "example.org"))"#,
+            _ => "",
+        };
+        let hint = if hint.is_empty() { String::new() } else { lang.with("idm-example", "text", hint) };
+        Input { typed, hint, value: self.value(setting).to_owned(), ..line }.typed_in(form)
+    }
+
+    /// What the form has changed. A secret that is left empty stays.
+    pub(super) fn changes(&self, form: &Form) -> BTreeMap<String, Option<Zeroizing<String>>> {
+        let changed = |setting: &Setting| {
+            let sent = Zeroizing::new(form.get(&id(setting)).unwrap_or_default().replace("\r\n", "\n"));
+            let is_off = setting.value == Type::Switch && sent.is_empty();
+            (*sent != self.value(setting))
+                .then(|| (setting.name.to_owned(), Some(if is_off { "false".to_owned().into() } else { sent })))
+        };
+        self.settings().filter_map(changed).collect()
+    }
+}

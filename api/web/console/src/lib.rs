@@ -1,0 +1,47 @@
+//! The console: pages for whoever is signed in, from their own applications to the administration of the whole organisation.
+//!
+//! A page calls the functions of the domain that the API calls, as the person who is signed in: who may do what is decided there.
+//! What all pages share is in `woad-ui`. Everything works without JavaScript.
+
+mod access;
+mod applications;
+mod client_form;
+mod groups;
+mod history;
+mod home;
+mod identity_managers;
+mod overview;
+mod own_applications;
+mod panel;
+mod people;
+mod referrers;
+mod reports;
+mod search;
+mod settings;
+mod try_it;
+
+#[cfg(test)]
+mod testing;
+
+use woad_http::{Routes, Services, Shape};
+
+/// Every route, with what it requires.
+#[must_use]
+pub fn routes() -> Routes<Services> {
+    let all = [
+        home::routes(),
+        own_applications::routes(),
+        overview::routes(),
+        search::routes(),
+        people::routes(),
+        groups::routes(),
+        applications::routes(),
+        access::routes(),
+        identity_managers::routes(),
+        reports::routes(),
+        history::routes(),
+        settings::routes(),
+        try_it::routes(),
+    ];
+    all.into_iter().flatten().fold(Routes::new(Shape::OAuth), Routes::with)
+}

@@ -1,0 +1,26 @@
+//! What roles are called.
+
+use std::collections::BTreeSet;
+
+use woad_identity::role::{Held, Role};
+use woad_ui::text::Lang;
+
+/// Those for the whole organisation, the usual one first, each with what it gives.
+pub(super) const OF_REALM: [(Role, &str, &str); 5] = [
+    (Role::Reader, "person-role-reader", "person-role-reader-gives"),
+    (Role::Auditor, "person-role-auditor", "person-role-auditor-gives"),
+    (Role::PeopleAdministrator, "person-role-people", "person-role-people-gives"),
+    (Role::ClientAdministrator, "person-role-applications", "person-role-applications-gives"),
+    (Role::Administrator, "person-role-administrator", "person-role-administrator-gives"),
+];
+
+/// What a role for the whole organisation is called; `None`: it is that of a group's manager.
+pub(super) fn word(lang: Lang, role: Role) -> Option<String> {
+    OF_REALM.iter().find(|(known, ..)| *known == role).map(|(_, key, _)| lang.text(key))
+}
+
+/// Those that somebody has for the whole organisation, each once.
+pub(super) fn of_realm(lang: Lang, held: &[Held]) -> Vec<String> {
+    let roles: BTreeSet<Role> = held.iter().map(|held| held.role).collect();
+    roles.into_iter().filter_map(|role| word(lang, role)).collect()
+}

@@ -1,0 +1,65 @@
+//! Tells an administrator what refers to an object before it is deleted.
+
+use woad_identity::access::Right;
+use woad_identity::references::{GroupNameError, OnDelete, Reference, ReferrerKind, Target};
+use woad_ui::error::PageError;
+use woad_ui::text::Lang;
+use woad_ui::visitor::Visitor;
+
+/// Referrers that a page lists.
+const MAX_LISTED: usize = 20;
+
+fn list(lang: Lang, references: &[Reference]) -> String {
+    let label = |reference: &Reference| {
+        let key = match reference.kind {
+            ReferrerKind::RealmSetting => "referrer-setting",
+            ReferrerKind::IdentitySource => "referrer-source",
+            ReferrerKind::PermittingScopePolicy | ReferrerKind::DenyingScopePolicy => "referrer-scope-policy",
+            ReferrerKind::ExchangePolicy => "referrer-exchange-policy",
+            ReferrerKind::CedarPolicies => "referrer-cedar",
+            ReferrerKind::Subscription => "referrer-subscription",
+            ReferrerKind::Organisation => "referrer-organisation",
+            ReferrerKind::Vo => "referrer-vo",
+            ReferrerKind::Client => "referrer-client",
+            ReferrerKind::Role => "referrer-role",
+            ReferrerKind::RoleAssignment => "referrer-assignment",
+        };
+        lang.with(key, "name", reference.location().as_str())
+    };
+    let more = (references.len() > MAX_LISTED).then(|| "…".to_owned());
+    references.iter().take(MAX_LISTED).map(label).chain(more).collect::<Vec<_>>().join(", ")
+}
+
+/// The sentences about the referrers of objects that are to be deleted.
+pub(crate) struct DeletionNotice {
+    /// The reason why they cannot be deleted.
+    pub(crate) refusal: Option<String>,
+    /// The references that are removed with them.
+    pub(crate) cascade: Option<String>,
+}
+
+impl DeletionNotice {
+    /// Reads the referrers for a visitor with this permission.
+    pub(crate) async fn read(visitor: &Visitor, permission: Right, targets: &[Target]) -> Result<Self, PageError> {
+        let all = visitor.read(|view| {
+            let seen = visitor.see(view, permission)?;
+            targets.iter().map(|target| seen.referrers(target)).collect::<Result<Vec<_>, _>>()
+        });
+        let (refusing, removed) = all.await?.into_iter().flatten().partition(|one| one.on_delete() == OnDelete::Refuse);
+        let lang = visitor.lang();
+        let sentence =
+            |key, all: Vec<Reference>| (!all.is_empty()).then(|| lang.with(key, "list", list(lang, &all).as_str()));
+        Ok(Self { refusal: sentence("referrers-refuse", refusing), cascade: sentence("referrers-cascade", removed) })
+    }
+}
+
+/// The key of the message for a name that a group cannot get or lose.
+pub(crate) const fn name_error_key(error: &GroupNameError) -> &'static str {
+    match error {
+        GroupNameError::Locked(_) => "group-name-locked",
+        GroupNameError::NotMigrated(_) => "group-name-not-migrated",
+        GroupNameError::Reserved => "group-name-reserved",
+        GroupNameError::NamedByPolicy => "group-name-in-policy",
+        GroupNameError::SameAsId => "group-name-is-id",
+    }
+}

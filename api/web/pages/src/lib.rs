@@ -1,0 +1,208 @@
+//! HTML for people: sign-in, consent, logout, sessions, one-time links. Plain forms that work without JavaScript.
+//!
+//! What all pages share is in `woad-ui`. Handlers read the request, call the domain, and draw. Every form carries a proof that this browser was shown it, every answer to
+//! a form is a redirect (303) or the same page with what is wrong, and no page allows a script but our own.
+
+mod account;
+mod certificate;
+mod consent;
+mod device;
+mod factor;
+mod forgotten;
+mod group_requests;
+mod home;
+mod identity_source;
+mod invitation;
+mod link;
+mod login;
+mod logout;
+mod mail_words;
+mod mailed_link;
+mod new_password;
+mod pending;
+mod profile_inputs;
+mod profile_page;
+mod register;
+mod requests;
+mod rules;
+mod saml_application;
+mod saml_page;
+mod somebody_else;
+
+#[cfg(test)]
+mod account_test;
+#[cfg(test)]
+mod address_test;
+#[cfg(test)]
+mod belongings_test;
+#[cfg(test)]
+mod certificate_test;
+#[cfg(test)]
+mod consent_test;
+#[cfg(test)]
+mod device_test;
+#[cfg(test)]
+mod factor_test;
+#[cfg(test)]
+mod forgotten_test;
+#[cfg(test)]
+mod frame_test;
+#[cfg(test)]
+mod groups_test;
+#[cfg(test)]
+mod invitation_test;
+#[cfg(test)]
+mod login_test;
+#[cfg(test)]
+mod profile_test;
+#[cfg(test)]
+mod register_test;
+#[cfg(test)]
+mod requests_test;
+#[cfg(test)]
+mod rules_test;
+#[cfg(test)]
+mod ssh_key_test;
+#[cfg(test)]
+mod surface_test;
+#[cfg(test)]
+mod temporary_password_test;
+#[cfg(test)]
+mod testing;
+#[cfg(test)]
+mod unavailable_test;
+
+use axum::Router;
+use woad_http::{Answers, Route, Routes, Services, Shape, edge};
+use woad_ui::{
+    client_words, come_back, error, faults, html, input, language, message, moment, page, scopes, shell, support, text,
+    ui, visit,
+};
+
+use crate::login::provider::saml;
+
+/// Those by which people sign in elsewhere, and those for SAML applications.
+fn of_providers() -> Routes<Services> {
+    saml_application::routes()
+        .into_iter()
+        .fold(Routes::new(Shape::OAuth), Routes::with)
+        .with(Route::get("/login/with/{id}", login::provider::depart))
+        .with(Route::get("/login/with/{id}/back", login::provider::back))
+        .with(Route::post("/login/with/{id}/back", login::provider::posted))
+        .with(Route::get("/openid_connect_login", login::provider::common))
+        .with(Route::post("/openid_connect_login", login::provider::posted))
+        .with(Route::get("/login/with/{id}/institutes", saml::choose))
+        .with(Route::get("/saml/login", saml::indigo_login))
+        .with(Route::get("/saml/discovery", saml::indigo_login))
+        .with(Route::get("/saml/idps", saml::list))
+        .with(Route::get("/saml/SSO", saml::back))
+        .with(Route::post("/saml/SSO", saml::posted))
+        .with(Route::get("/saml/logout", logout::show))
+        .with(Route::get("/saml/SingleLogout", saml::logout_redirected))
+        .with(Route::post("/saml/SingleLogout", saml::logout_posted))
+        .with(Route::get("/saml/metadata", saml::metadata))
+        .with(Route::get("/saml/metadata/{id}", saml::metadata))
+        .with(Route::get("/login/welcome", login::provider::welcome))
+}
+
+/// Every route, with what it requires.
+#[must_use]
+pub fn routes() -> Routes<Services> {
+    of_providers()
+        .with(Route::get("/", home::handle))
+        .with(Route::get("/login", login::show))
+        .with(Route::post("/login", login::submit))
+        .with(Route::get("/login/password", login::show_choice))
+        .with(Route::post("/login/password", login::choose_password))
+        .with(Route::get("/login/profile", login::show_profile))
+        .with(Route::post("/login/profile", login::complete_profile))
+        .with(Route::get("/login/rules", login::show_rules))
+        .with(Route::post("/login/rules", login::sign_rules))
+        .with(Route::get("/login/step-up", factor::step_up))
+        .with(Route::get("/login/factor", factor::show))
+        .with(Route::post("/login/factor", factor::submit))
+        .with(Route::get("/login/factor/new", factor::show_new))
+        .with(Route::post("/login/factor/new", factor::add))
+        .with(Route::post("/login/factor/mail", factor::send_mail))
+        .with(Route::get("/login/factor/mail/{secret}", factor::open_mail))
+        .with(Route::get("/login/passkey", factor::show_passkey))
+        .with(Route::post("/login/passkey", factor::sign_in_with_passkey))
+        .with(Route::get("/rules", rules::show))
+        .with(Route::post("/rules", rules::submit))
+        // INDIGO IAM's address of the same.
+        .with(Route::get("/iam/aup/sign", rules::show))
+        .with(Route::post("/iam/aup/sign", rules::submit))
+        .with(Route::get("/login/certificate", certificate::show_sign_in))
+        .with(Route::post("/login/certificate", certificate::sign_in))
+        .with(Route::get("/consent", consent::show))
+        .with(Route::post("/consent", consent::submit))
+        .with(Route::get("/device", device::show))
+        .with(Route::post("/device/verify", device::verify))
+        .with(Route::post("/device/approve", device::answer))
+        .with(Route::get("/logout", logout::show))
+        .with(Route::post("/logout", logout::submit))
+        .with(Route::get("/account", account::show))
+        .with(Route::get("/account/data", account::download_data))
+        .with(Route::post("/account/sessions/end", account::end_session))
+        .with(Route::post("/account/sessions/end-all", account::end_all_sessions))
+        .with(Route::post("/account/approvals/remove", account::remove_approval))
+        .with(Route::get("/account/certificate", certificate::show_link))
+        .with(Route::post("/account/certificate", certificate::link))
+        .with(Route::post("/account/certificates/remove", certificate::unlink))
+        .with(Route::post("/account/password", account::change_password))
+        .with(Route::get("/account/factors/add", factor::begin_adding))
+        .with(Route::post("/account/factors/remove", factor::remove))
+        .with(Route::post("/account/recovery-codes", factor::renew_recovery_codes))
+        .with(Route::get("/account/profile", account::show_profile))
+        .with(Route::post("/account/profile", account::change_profile))
+        .with(Route::get("/account/email", account::show_address))
+        .with(Route::post("/account/email", account::ask_for_address))
+        .with(Route::get("/account/email/{secret}", account::show_address_link))
+        .with(Route::post("/account/email/{secret}", account::confirm_address))
+        .with(Route::get("/account/ssh-keys", account::show_ssh_keys))
+        .with(Route::post("/account/ssh-keys", account::add_ssh_key))
+        .with(Route::post("/account/ssh-keys/remove", account::remove_ssh_key))
+        .with(Route::get("/account/logins/link", account::show_login_link))
+        .with(Route::post("/account/logins/link", account::link_login))
+        .with(Route::post("/account/logins/remove", account::unlink_login))
+        .with(Route::get("/account/groups", account::show_groups))
+        .with(Route::post("/account/groups", account::change_groups))
+        .with(Route::get("/forgotten", forgotten::show))
+        .with(Route::post("/forgotten", forgotten::submit))
+        .with(Route::get("/register", register::show).sharing_its_path())
+        .with(Route::get("/start-registration", register::show))
+        .with(Route::post("/start-registration", register::submit))
+        .with(Route::get("/register/confirm/{token}", register::show_confirmation))
+        .with(Route::post("/register/confirm/{token}", register::confirm))
+        .with(Route::get("/invitation/{token}", invitation::show))
+        .with(Route::post("/invitation/{token}", invitation::submit))
+        .with(Route::get("/requests", requests::show))
+        .with(Route::post("/requests", requests::decide))
+        .with(Route::get("/requests/{id}", requests::show_one))
+        .with(Route::post("/requests/{id}", requests::change_one))
+        .with(Route::get("/requests/groups", group_requests::show))
+        .with(Route::post("/requests/groups", group_requests::decide))
+        .with(Route::get("/requests/groups/{group}", group_requests::show_ends))
+        .with(Route::post("/requests/groups/{group}", group_requests::extend))
+        .with(Route::get("/requests/invitations", requests::show_invitations))
+        .with(Route::post("/requests/invitations", requests::invite))
+        .with(Route::get("/link/{token}", link::show))
+        .with(Route::post("/link/{token}", link::submit))
+        .with(Route::get("/woad/style.css", ui::style))
+        .with(Route::get("/woad/console.js", ui::script))
+        .with(Route::get("/woad/form-post.js", ui::form_post_script))
+        .with(Route::get("/woad/passkey.js", ui::passkey_script))
+        .with(Route::get("/woad/icon.svg", ui::icon))
+        .with(Route::get("/woad/logo", ui::logo))
+        // Where they were in release 0.2: pages of that time may be open, and its nodes beside this one.
+        .with(Route::get("/ui/style.css", ui::style))
+        .with(Route::get("/ui/icon.svg", ui::icon))
+        .with(Route::get("/ui/logo", ui::logo))
+}
+
+/// The pages alone, with limits, log and metrics around them; unknown paths are answered as well.
+pub fn router(services: Services) -> Router {
+    let metrics = services.metrics.clone();
+    let answers = Answers::from(Shape::OAuth).with_pages(services.clone());
+    edge::wrap(routes().into_router(services), answers, metrics)
+}

@@ -1,0 +1,110 @@
+//! `GET /login/with/{id}`: sends the browser to a provider.
+
+use std::sync::Arc;
+
+use axum::response::Response;
+use http::header::SET_COOKIE;
+use raft_store_core::{Abort, Freshness, Read, View};
+use woad_connectors::Remote;
+use woad_http::page::{PageCall, PageFault};
+use woad_http::{Services, cookie};
+use woad_identity_sources::provider::{Departure, accepts_issuer};
+use woad_identity_sources::{Source, setting};
+use woad_ui::address;
+
+use super::failure::Failure;
+use super::saml;
+use crate::error::PageError;
+use crate::page;
+use crate::pending::Onwards;
+use crate::visit::Visit;
+
+/// Says that the account there is to be linked to the one that is signed in.
+pub(super) const LINK: &str = "link";
+
+/// The way to a provider.
+pub(crate) struct Button {
+    pub(crate) href: String,
+    pub(crate) words: String,
+    /// That it can't be reached.
+    pub(crate) warning: Option<String>,
+}
+
+pub(super) fn path(source: &Source) -> String {
+    format!("/login/with/{}", source.id)
+}
+
+/// The buttons of the sign-in page, for what waits; with `None`, those by which somebody links an account.
+/// `first` is the provider of their organisation, which is offered also if others have no button for it.
+pub(crate) fn buttons(
+    visit: &Visit,
+    read: &impl Read,
+    going: Option<&str>,
+    first: Option<&str>,
+) -> Result<Vec<Button>, Abort> {
+    let shown = |source: &Source| {
+        source.kind.is_provider() && (source.is_on(setting::BUTTON) || first == Some(source.id.as_str()))
+    };
+    let button = |remote: &Arc<Remote>| {
+        let (source, lang) = (remote.source(), visit.lang);
+        let (key, parameter) =
+            going.map_or(("provider-link", (LINK, "true")), |going| ("provider-sign-in", ("continue", going)));
+        Button {
+            href: address::of(&path(source), &[parameter]),
+            words: lang.with(key, "provider", source.name()),
+            warning: remote.seems_down().then(|| lang.with("provider-down", "provider", source.name())),
+        }
+    };
+    let mut all = Remote::enabled(&visit.services, read, &visit.call.realm.key, shown)?;
+    all.sort_by_key(|remote| first != Some(remote.source().id.as_str()));
+    Ok(all.iter().map(button).collect())
+}
+
+/// The way to the provider with this issuer or entity id, if there is one.
+pub(in crate::login) fn hinted(
+    visit: &Visit,
+    read: &impl Read,
+    issuer: Option<&str>,
+    going: &str,
+) -> Result<Option<Response>, Abort> {
+    let Some(issuer) = issuer else { return Ok(None) };
+    let source =
+        Source::providers(read, &visit.call.realm.key)?.into_iter().find(|source| accepts_issuer(source, issuer));
+    match source {
+        Some(source) => Ok(Some(page::see_other(&address::of(&path(&source), &[("continue", going)])))),
+        None => saml::hinted(visit, read, issuer, going),
+    }
+}
+
+/// Nothing is stored: what the way back needs is in a cookie.
+pub(crate) async fn depart(services: Services, call: PageCall) -> Result<Response, PageError> {
+    let visit = Visit::new(services, call);
+    let (realm, going) = (&visit.call.realm, visit.call.query.get("continue").unwrap_or_default());
+    let named = |source: &Source| {
+        source.kind.is_provider() && visit.call.path.first().is_some_and(|id| id == source.id.as_str())
+    };
+    let look = |view: &View<'_>| {
+        let remote = Remote::enabled(&visit.services, view, &realm.key, named)?.pop();
+        Ok((remote, Onwards::open(view, realm, going)?, visit.session(view)?.is_some(), view.now().seconds()))
+    };
+    let (remote, onwards, is_signed_in, now) = visit.view(Freshness::Linearizable, look).await?;
+    let remote = remote.ok_or_else(|| visit.fail(PageFault::NotFound))?;
+    if onwards.is_none() && !going.is_empty() {
+        return Err(visit.fail(PageFault::Stale));
+    }
+    // Somebody who is signed in is sent to the sign-in page only to prove who they are once more.
+    let is_again =
+        |onwards: &Onwards| is_signed_in || onwards.request().is_some_and(|it| it.request.wants_recent_sign_in());
+    let proves_anew = onwards.as_ref().is_some_and(is_again).then_some(now);
+    let departure = Departure::new(remote.source(), &visit.random()?, visit.call.query.has(LINK), proves_anew, going);
+    let there = if remote.source().kind.is_oauth() {
+        let Ok(metadata) = remote.metadata().await else { return Ok(Failure::Down.page(remote.source(), going)) };
+        departure.address(&realm.row, remote.source(), &metadata, going, now)
+    } else {
+        saml::depart(&visit, &remote, &departure, going).await?
+    };
+    let kept = visit.view(Freshness::Local, |view| departure.write(view, &realm.key)).await?;
+    let mut response = page::see_other(&there);
+    response.headers_mut().extend(cookie::DEPARTURE.set(&kept, None).map(|cookie| (SET_COOKIE, cookie)));
+    Ok(response)
+}

@@ -1,0 +1,119 @@
+//! Checks the message files: every language has the same messages with the same arguments, and all of them are used.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
+
+use fluent_bundle::FluentResource;
+use woad_http::RequestRejected;
+use woad_http::page::PageFault;
+
+use crate::text::Lang;
+
+const FAULTS: [PageFault; 17] = [
+    PageFault::UnknownClient,
+    PageFault::SuspendedClient,
+    PageFault::RedirectUri,
+    PageFault::RedirectMissing,
+    PageFault::BadRequest,
+    PageFault::Stale,
+    PageFault::Forged,
+    PageFault::StepUpRequired,
+    PageFault::LinkGone,
+    PageFault::Forbidden,
+    PageFault::NotFound,
+    PageFault::Throttled,
+    PageFault::Unavailable,
+    PageFault::Unknown,
+    PageFault::Refused(RequestRejected::Broken),
+    PageFault::Refused(RequestRejected::Misdirected),
+    PageFault::Refused(RequestRejected::BodyTooLarge),
+];
+
+type Messages = BTreeMap<String, BTreeSet<String>>;
+
+/// The keys of a language, with the arguments of each.
+fn messages(lang: Lang) -> Messages {
+    let mut out = Messages::new();
+    for file in lang.files() {
+        assert!(FluentResource::try_new((*file).to_owned()).is_ok(), "malformed: {file}");
+        let mut key = "";
+        for line in file.lines().filter(|line| !line.starts_with('#')) {
+            if let Some((name, _)) =
+                line.split_once(" =").filter(|_| line.starts_with(|c: char| c.is_ascii_lowercase()))
+            {
+                key = name;
+                assert!(out.insert(key.to_owned(), BTreeSet::new()).is_none(), "{key} stands twice");
+            }
+            let arguments = line.split('$').skip(1).filter_map(|after| after.split(' ').next());
+            out.entry(key.to_owned()).or_default().extend(arguments.map(str::to_owned));
+        }
+    }
+    out.remove("");
+    out
+}
+
+/// The text of all files in a folder of the crate that may name a message.
+fn sources(folder: &Path) -> String {
+    let mut out = String::new();
+    for entry in std::fs::read_dir(folder).unwrap() {
+        let path = entry.unwrap().path();
+        if path.is_dir() {
+            out.push_str(&sources(&path));
+        } else if !path.to_str().unwrap().ends_with("_test.rs") {
+            out.push_str(&std::fs::read_to_string(path).unwrap());
+        }
+    }
+    out
+}
+
+#[test]
+fn every_language_has_every_message_with_the_same_arguments() {
+    let english = messages(Lang::En);
+    for lang in Lang::ALL {
+        assert_eq!(messages(lang), english, "{lang:?}");
+    }
+}
+
+#[test]
+fn every_message_is_used_and_every_used_message_is_there() {
+    let api = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+    let crates = ["ui", "pages", "console"].map(|name| api.join(name));
+    let sources: String =
+        crates.iter().flat_map(|folder| ["src", "templates"].map(|part| sources(&folder.join(part)))).collect();
+    let known = messages(Lang::En);
+    let faults: Vec<String> = FAULTS.iter().map(|fault| format!("error-{}", fault.name())).collect();
+    for fault in &faults {
+        assert!(known.contains_key(fault) && known.contains_key(&format!("{fault}-title")), "{fault} is not there");
+    }
+    let quoted: BTreeSet<&str> = sources.split('"').collect();
+    for key in known.keys() {
+        let of_fault = faults.iter().any(|fault| key.strip_suffix("-title").unwrap_or(key) == fault);
+        assert!(of_fault || quoted.contains(key.as_str()), "{key} is not used");
+    }
+    for called in [".text(\"", ".counted(\"", ".with(\"", ".format(\"", "around(lang, \"", "around(shell.lang, \""] {
+        for after in sources.split(called).skip(1) {
+            let key = after.split('"').next().unwrap();
+            assert!(known.contains_key(key), "{key} is not there");
+        }
+    }
+}
+
+#[test]
+fn numbers_have_their_forms() {
+    assert_eq!(Lang::En.with("account-session-count", "count", 1), "You are signed in at one place.");
+    assert_eq!(Lang::De.with("account-session-count", "count", 3), "Sie sind an 3 Stellen angemeldet.");
+    // In French, zero has the form of one.
+    assert_eq!(Lang::Fr.with("span-days", "count", 0), "0 jour");
+    assert_eq!(Lang::It.with("span-days", "count", 0), "0 giorni");
+    let thousands = Lang::ALL.map(|lang| lang.number(12_345));
+    assert_eq!(thousands, ["12,345", "12.345", "12\u{202f}345", "12.345"]);
+}
+
+#[test]
+fn french_keeps_its_marks_together_with_their_words() {
+    let files = Lang::Fr.files().iter().flat_map(|file| file.lines()).filter(|line| !line.starts_with('#'));
+    for line in files {
+        let torn = [" :", " ;", " !", " ?", " »", "« "].into_iter().find(|mark| line.contains(mark));
+        assert_eq!(torn, None, "a narrow no-break space belongs here, U+202F: {line}");
+    }
+}
