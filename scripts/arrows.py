@@ -39,6 +39,8 @@ ENROLMENT = "woad-enrolment"
 DIRECTORY = "woad-identity-sources"
 # Roles of applications, policy decisions, events, reports. More of the domain.
 AUTHORISATION = "woad-authorization"
+# Event subscriptions: webhooks, Shared Signals and SCIM targets.
+EVENTS = "woad-events"
 # Asks them.
 SOURCES = "woad-connectors"
 # Requests to servers that others name.
@@ -99,6 +101,7 @@ def allowed(name, folder, members):
         ENROLMENT: {IDENTITY, CORE},
         DIRECTORY: {IDENTITY, CORE, FIELDS, SAML},
         AUTHORISATION: {IDENTITY, ENROLMENT, DIRECTORY, CORE},
+        EVENTS: {AUTHORISATION, IDENTITY, ENROLMENT, CORE},
         SOURCES: {DIRECTORY, HTTP, IDENTITY, CORE, OUTGOING, SAML},
         SCIM_RESOURCES: {IDENTITY, CORE},
         FRAME: {HTTP, IDENTITY, ENROLMENT, CORE, WIRE},
@@ -120,14 +123,14 @@ def allowed(name, folder, members):
         protocols = {member for member, where in members.items() if where.startswith("api/")}
         return {STORE, CORE, ADMISSION, OUTGOING, TEXT_FILE, BACKUP} | certificates | protocols
     if folder.startswith("api/"):
-        domain = {IDENTITY, ENROLMENT, DIRECTORY, AUTHORISATION}
+        domain = {IDENTITY, ENROLMENT, DIRECTORY, AUTHORISATION, EVENTS}
         return domain | {HTTP, SOURCES, FRAME, SCIM_RESOURCES, CORE, WIRE, ATTRIBUTE_CERTIFICATES, GRID_CERTIFICATES}
     return None
 
 
 def allowed_in_tests(name, folder, target):
     """Whether the crate `name` in `folder` may have `target` as a dev-dependency, whatever `allowed` says."""
-    if target == AUTHENTICATOR or (name, target) == (AUTHORISATION, HTTP):
+    if target == AUTHENTICATOR or (name, target) in {(AUTHORISATION, HTTP), (EVENTS, HTTP), ("woad-pages", "woad-console")}:
         return True
     # Not for the domain: its tests would get a second copy of the domain with the realm.
     return name in MAY_TEST_ANYTHING or (target == TEST_REALM and folder.startswith("api/") and name != IDENTITY)
@@ -154,6 +157,7 @@ def check_tables(root):
     domain may: whether the caller may do so is decided in the domain, and api/runtime/http keeps no records but its own."""
     typed = re.compile(
         r"\.\s*(get|find|all|scan|insert|put|put_blind|delete|touch|marker|epoch|open|seal)::<|\bwoad_identity::domain\b"
+        r"|\bwoad_authorization::find\b"
     )
     for folder in sorted(Path(root, "api").glob("*/*")):
         if folder.name in {"identity", "enrolment", "identity-sources", "authorization", "events", "http"}:

@@ -20,7 +20,7 @@ KNOWN: dict[str, set[str]] = {
     "api/runtime/http": set(),
 }
 # Folders whose own folders are modules.
-ROOMS = {"clients", "history", "joining", "people", "realms", "signing_in", "tokens"}
+ROOMS = {"authentication", "clients", "events", "lifecycle", "protocols", "realms", "tokens", "users"}
 
 # A path such as ("client", "Client"), from the crate's root.
 Name = tuple[str, ...]
@@ -153,7 +153,7 @@ def check_rings(root: Path, known: dict[str, set[str]] | None = None) -> Iterato
         crate = Crate(root / folder / "src")
         # The list of all tables names every table, and each takes its id from there.
         needs = {module: crate.needs(module) - {("tables",)} for module in crate.files if module != ("tables",)}
-        across = [ring for ring in rings(needs) if len({path[: 2 if path[0] in ROOMS else 1] for path in ring}) > 1]
+        across = [ring for ring in rings(needs) if len({path[: 3 if path[:2] == ("protocols", "oauth") else 2 if path[0] in ROOMS else 1] for path in ring}) > 1]
         there = {crate.files[module]: (module, ring) for ring in across for module in ring}
         for file in sorted(there.keys() - still):
             module, ring = there[file]

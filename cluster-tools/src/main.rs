@@ -5,15 +5,18 @@ mod chain;
 mod cli;
 mod commands;
 mod confirm;
+mod connection;
 mod demo;
+mod export;
 mod failure;
-mod migrate;
+mod import;
+mod input;
+mod moment;
 mod output;
 mod password;
 mod private_file;
 mod strict;
 mod table;
-mod transfer;
 mod units;
 mod web;
 
@@ -81,7 +84,7 @@ fn run(line: Line) -> Result<(), Failure> {
             Line::Whole(cli) => *cli,
             Line::WithoutRealm(unfinished) => in_only_realm(*unfinished).await?,
         };
-        commands::run(cli).await
+        cli::run(cli).await
     })
 }
 

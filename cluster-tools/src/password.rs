@@ -8,8 +8,8 @@ use rustix::termios::{LocalModes, OptionalActions, SpecialCodeIndex, Termios, tc
 use tokio::signal::unix::{SignalKind, signal};
 use zeroize::Zeroizing;
 
-use crate::commands::input;
 use crate::failure::Failure;
+use crate::input;
 
 /// Bytes of a file's first line: the longest password is a quarter of this.
 const MAX_LINE: usize = 4096;

@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use reqwest::{Certificate, Client, RequestBuilder, Url};
 
-use crate::commands::input;
 use crate::failure::Failure;
+use crate::input;
 
 const PATIENCE: Duration = Duration::from_secs(60);
 /// Bytes of an answer.

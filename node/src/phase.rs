@@ -1,8 +1,12 @@
 //! Where a node is in its life.
 
 use std::fmt;
+use std::time::Duration;
 
 use tokio::sync::watch;
+
+/// How long requests at https may still take once the node was told to stop.
+pub const DRAIN: Duration = Duration::from_secs(1);
 
 /// The phases of a process, in order; no way leads back but from a failed start to waiting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -30,9 +30,9 @@ use crate::agreement::AgreementMetrics;
 use crate::cluster::Cluster;
 use crate::disk::{DataLock, Database, SyncThread};
 use crate::fault::Fault;
+use crate::machine::Raft;
 use crate::metrics::{PeerFailures, StoreCollector, StoreMetrics};
 use crate::origin::Freshness;
-use crate::types::Raft;
 
 /// How old a quorum's last sign may be for the node to count as ready.
 const QUORUM_FRESH: std::time::Duration = std::time::Duration::from_millis(1_500);

@@ -88,7 +88,7 @@ impl openraft::RaftTypeConfig for TypeConfig {
     type ErrorSource = openraft::impls::BoxedErrorSource;
 }
 
-pub(crate) use openraft::alias::{LeaderIdOf, LogIdOf, SnapshotMetaOf, SnapshotOf, StoredMembershipOf, VoteOf};
+pub(crate) use openraft::alias::{LeaderIdOf, LogIdOf, SnapshotMetaOf, StoredMembershipOf, VoteOf};
 
 pub(crate) type LeaderId = LeaderIdOf<TypeConfig>;
 pub(crate) type LogId = LogIdOf<TypeConfig>;
@@ -97,8 +97,6 @@ pub(crate) type StoredMembership = StoredMembershipOf<TypeConfig>;
 pub(crate) type Membership = openraft::Membership<u64, PeerNode>;
 pub(crate) type Entry = <TypeConfig as openraft::RaftTypeConfig>::Entry;
 pub(crate) type SnapshotMeta = SnapshotMetaOf<TypeConfig>;
-pub(crate) type Snapshot = SnapshotOf<TypeConfig, crate::machine::SnapshotSource>;
-pub(crate) type Raft = openraft::Raft<TypeConfig, crate::machine::Machine>;
 
 /// All members, including those whose removal is not committed yet and can still be undone.
 pub(crate) fn members_until_removal(metrics: &openraft::RaftMetrics<TypeConfig>) -> BTreeMap<u64, &PeerNode> {

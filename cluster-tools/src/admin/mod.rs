@@ -25,7 +25,7 @@ pub(crate) use reference::{is_id, reference};
 pub(crate) use remote::Remote;
 pub(crate) use subject::Subject;
 
-use crate::cli::Connection;
+use crate::connection::Connection;
 use crate::failure::Failure;
 use crate::output::tell_age;
 

@@ -15,7 +15,7 @@ use zeroize::Zeroizing;
 use super::addresses::Addresses;
 use super::stream::Begun;
 use super::{ANSWER, Answer, CONNECT, Call, MAX_ANSWER, NoAnswer, age};
-use crate::cli::Connection;
+use crate::connection::Connection;
 use crate::failure::{Failure, in_words};
 
 /// The variable with the token, when no file is named.

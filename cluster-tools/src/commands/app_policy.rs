@@ -7,10 +7,11 @@ use clap::{Args, Subcommand};
 use serde_json::{Map, Value, json};
 use woad_admin_api::authorisation::{POLICIES, POLICY_VERSIONS, SAVE_POLICIES, TRY_POLICIES};
 
+use super::Operator;
 use super::report::{self, Form};
-use super::{Operator, input};
 use crate::admin::Call;
 use crate::failure::Failure;
+use crate::input;
 use crate::table::{cell, columns, printable, rows};
 
 #[derive(Subcommand)]

@@ -7,12 +7,12 @@ use woad_admin_api::authorisation::{
 };
 
 use super::Operator;
-use super::moment::{Moment, end, start};
 use super::report::{self, Form};
 use super::role::HolderArgs;
 use crate::admin::Call;
 use crate::confirm::Confirmation;
 use crate::failure::Failure;
+use crate::moment::{Moment, end, start};
 use crate::table::{columns, rows};
 
 #[derive(Subcommand)]

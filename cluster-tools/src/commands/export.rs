@@ -6,10 +6,11 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 
 use super::Operator;
+use crate::export::{Broken, export};
 use crate::failure::Failure;
+use crate::import::records::Progress;
 use crate::output::note;
 use crate::private_file;
-use crate::transfer::{Broken, Progress, export};
 
 #[derive(Args)]
 pub(crate) struct ExportArgs {
@@ -21,7 +22,7 @@ pub(crate) struct ExportArgs {
     file: PathBuf,
 }
 
-pub(super) async fn run(operator: &Operator, args: ExportArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: ExportArgs) -> Result<(), Failure> {
     let broken = |broken: Broken| match broken {
         Broken::Node(failure) => failure,
         Broken::Writing(source) => Failure::File { path: args.file.clone(), source },

@@ -12,10 +12,11 @@ use super::group_request::{self, RequestCommand};
 use super::idempotency::IdempotencyArgs;
 use super::labels::{label, written};
 use super::search::ListArgs;
-use super::{Operator, idle, input};
+use super::{Operator, idle};
 use crate::admin::{Call, Pages, reference};
 use crate::confirm::Confirmation;
 use crate::failure::Failure;
+use crate::input;
 use crate::table::{cell, columns, fields, list as list_of, printable, rows};
 
 #[derive(Subcommand)]

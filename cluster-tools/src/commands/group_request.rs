@@ -5,9 +5,9 @@ use serde_json::Value;
 use woad_admin_api::group_request::{APPROVE, ApproveGroupRequest, LIST, REFUSE, RefuseGroupRequest};
 
 use super::Operator;
-use super::moment::{Moment, end};
 use crate::admin::Call;
 use crate::failure::Failure;
+use crate::moment::{Moment, end};
 use crate::table::{columns, fields, rows};
 
 #[derive(Subcommand)]
@@ -90,7 +90,7 @@ fn table(answer: &Value) -> String {
     columns(&["USER", "GROUP", "STATE", "SINCE", "NOTES", "ID"], &rows(answer, "requests", &members))
 }
 
-pub(super) async fn run(operator: &Operator, command: RequestCommand) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, command: RequestCommand) -> Result<(), Failure> {
     match command {
         RequestCommand::List(ListArgs { realm, user, group, state }) => {
             let state = state.and_then(|state| Some(state.to_possible_value()?.get_name().to_owned()));

@@ -7,10 +7,11 @@ use serde_json::Value;
 use woad_admin_api::Secret;
 use woad_admin_api::realm::{ALLOW_EDDSA, IMPORT_KEYS, ImportKeys, KEYS, ROTATE_KEY, RotateKey, WITHDRAW_KEY};
 
-use super::{Operator, input};
+use super::Operator;
 use crate::admin::Call;
 use crate::confirm::Confirmation;
 use crate::failure::Failure;
+use crate::input;
 use crate::table::{columns, rows};
 
 /// What services refuse for a while, and why.

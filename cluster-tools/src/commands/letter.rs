@@ -6,9 +6,10 @@ use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::letter::{LIST, LetterText, PREVIEW, RESET, SET, SHOW, TRY};
 
-use super::{Operator, input};
+use super::Operator;
 use crate::admin::Call;
 use crate::failure::Failure;
+use crate::input;
 use crate::table::{cell, columns, is, list, printable};
 
 #[derive(Subcommand)]

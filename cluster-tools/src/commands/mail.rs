@@ -6,9 +6,10 @@ use clap::{Args, Subcommand};
 use woad_admin_api::Secret;
 use woad_admin_api::outbox::TestMessage;
 
+use super::Operator;
 use super::outbox::{DropArgs, ListArgs, MessageArgs, discard, list, retry, show, test};
-use super::{Operator, input};
 use crate::failure::Failure;
+use crate::input;
 
 const MAIL: &str = "mail";
 const WEBHOOK: &str = "webhook";

@@ -7,10 +7,10 @@ use woad_admin_api::group::{ADD_MANAGER, ADD_MEMBER, MANAGERS, MEMBERS, REMOVE_M
 
 use super::Operator;
 use super::group::GroupArgs;
-use super::moment::{Moment, end, start};
 use super::search::SearchArgs;
 use crate::admin::{Call, Pages, reference};
 use crate::failure::Failure;
+use crate::moment::{Moment, end, start};
 use crate::table::{cell, columns, fields, rows};
 
 #[derive(Subcommand)]

@@ -8,10 +8,11 @@ use clap::{Args, Subcommand};
 use serde_json::json;
 use woad_admin_api::authorisation::{DELETE_ORGANISATION, ORGANISATIONS, REPORT, SET_ORGANISATION};
 
-use super::{Operator, input, report};
+use super::{Operator, report};
 use crate::admin::Call;
 use crate::confirm::Confirmation;
 use crate::failure::Failure;
+use crate::input;
 use crate::output::note;
 use crate::table::{cell, columns, list, rows};
 

@@ -11,10 +11,11 @@ use woad_admin_api::realm::{CREATE, CreateRealm, LIST, SHOW, UPDATE, UpdateRealm
 
 use super::declared::{DeclaredArgs, RealmSettings, labels};
 use super::idempotency::IdempotencyArgs;
-use super::{Operator, idle, input};
+use super::{Operator, idle};
 use crate::admin::{Admin, Call};
-use crate::cli::Connection;
+use crate::connection::Connection;
 use crate::failure::Failure;
+use crate::input;
 use crate::table::{cell, columns, fields, list, rows};
 
 /// Most bytes that are read of a logo. The node accepts fewer, so that it is the node that refuses a large logo.

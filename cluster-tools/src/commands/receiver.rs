@@ -7,11 +7,12 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use woad_admin_api::authorisation::{DELETE_RECEIVER, RECEIVERS, REPORT, SET_RECEIVER, SWITCH_OFF, SWITCH_ON};
 
+use super::Operator;
 use super::report::{self, Form};
-use super::{Operator, input};
 use crate::admin::Call;
 use crate::confirm::Confirmation;
 use crate::failure::Failure;
+use crate::input;
 use crate::table::{columns, rows};
 
 #[derive(Subcommand)]

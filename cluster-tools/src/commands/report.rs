@@ -6,9 +6,9 @@ use woad_admin_api::authorisation::REPORT;
 use woad_admin_api::csv;
 
 use super::Operator;
-use super::moment::{Moment, until};
 use crate::admin::Call;
 use crate::failure::Failure;
+use crate::moment::{Moment, until};
 use crate::output::{note, write};
 use crate::table::{columns, list, printable};
 

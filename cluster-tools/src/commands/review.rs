@@ -8,12 +8,12 @@ use woad_admin_api::authorisation::{
 };
 
 use super::Operator;
-use super::moment::{Moment, end};
 use super::report::{self, Form};
 use super::role::HolderArgs;
 use crate::admin::Call;
 use crate::confirm::Confirmation;
 use crate::failure::Failure;
+use crate::moment::{Moment, end};
 use crate::table::{cell, columns, list, rows};
 
 #[derive(Subcommand)]

@@ -5,9 +5,9 @@ use serde_json::{Value, json};
 use woad_admin_api::role::{GRANT, GrantRole, LIST, RoleName, WITHDRAW};
 
 use super::Operator;
-use super::moment::{Moment, end};
 use crate::admin::Call;
 use crate::failure::Failure;
+use crate::moment::{Moment, end};
 use crate::table::{cell, columns, list};
 
 #[derive(Subcommand)]

@@ -6,12 +6,13 @@ use clap::{Args, Subcommand};
 use serde_json::{Value, json};
 use woad_admin_api::rules::{ASK, EFFECT, REMOVE, SET, SHOW, SIGN, SIGNATURES, SetRules, SignFor};
 
-use super::moment::{Moment, end, moment};
 use super::user::UserArgs;
-use super::{Operator, idle, input};
+use super::{Operator, idle};
 use crate::admin::{Call, Pages, reference};
 use crate::confirm::Confirmation;
 use crate::failure::Failure;
+use crate::input;
+use crate::moment::{Moment, end, moment};
 use crate::table::{cell, columns, fields, is, list, printable};
 use crate::units;
 

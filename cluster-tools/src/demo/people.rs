@@ -3,7 +3,7 @@
 use serde_json::{Map, Value, json};
 use uuid::Uuid;
 
-use crate::transfer::{Kind, Line};
+use crate::import::records::{Kind, Line};
 
 /// People, the three who can sign in among them.
 pub(super) const PEOPLE: usize = 1_000;

@@ -43,7 +43,7 @@ use woad_http::Services;
 
 use crate::backup::Backups;
 use crate::leadership::Leadership;
-use crate::runtime::DRAIN;
+use crate::phase::DRAIN;
 use crate::store::Member;
 use lead::{Declared, declare};
 

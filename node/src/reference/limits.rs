@@ -34,8 +34,9 @@ type Row = (&'static str, String, &'static str);
 
 fn node() -> Vec<Row> {
     use crate::health::{MAX_APPLY_LAG, MAX_CLOCK_OFFSET_MS, MAX_QUORUM_AGE};
+    use crate::phase::DRAIN;
     use crate::resources::{FEWEST_FILES, HARD_PERCENT, SOFT_PERCENT};
-    use crate::runtime::{DRAIN, OPERATIONS_CONNECTIONS};
+    use crate::runtime::OPERATIONS_CONNECTIONS;
     vec![
         ("Ready: last answer of a quorum", span(MAX_QUORUM_AGE), "a cut-off node leaves the load balancer within 2 s"),
         ("Ready: committed entries not applied", MAX_APPLY_LAG.to_string(), "well under a second's worth"),

@@ -26,14 +26,13 @@ use crate::jobs::Post;
 use crate::metrics::Metrics;
 use crate::operations::probes::{self, Probes};
 use crate::operations::socket;
+use crate::phase::DRAIN;
 use crate::protocols;
 use crate::resources::Plan;
 use crate::status::Status;
 use crate::tls::{self, CertificateFiles, Reloader};
 use crate::voms::Authorities;
 
-/// How long requests at https may still take once the node was told to stop.
-pub const DRAIN: Duration = Duration::from_secs(1);
 /// The same for the operations listener, which goes last: enough to finish a scrape.
 pub const OPERATIONS_DRAIN: Duration = Duration::from_millis(100);
 /// Connections of each operations listener: a few monitors and a few operators.

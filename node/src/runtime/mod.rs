@@ -23,7 +23,7 @@ use woad_outgoing::Outgoing;
 pub use controls::Controls;
 pub use lifecycle::Lifecycle;
 use lifecycle::Parts;
-pub use listeners::{DRAIN, OPERATIONS_CONNECTIONS, OPERATIONS_DRAIN};
+pub use listeners::{OPERATIONS_CONNECTIONS, OPERATIONS_DRAIN};
 
 use crate::backup::{Backups, Keeper};
 use crate::config::Config;

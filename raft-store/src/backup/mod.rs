@@ -1,6 +1,7 @@
 //! Reads for backups: a copy of the state at one log index, and the log after it, while the node goes on.
 
 mod log;
+mod log_retention;
 pub(crate) mod plain;
 mod state;
 
@@ -11,6 +12,7 @@ use zeroize::Zeroizing;
 
 pub(crate) use log::stamp_of;
 pub use log::{LogCopy, LogError};
+pub use log_retention::KeepLog;
 pub use state::{Piece, StateCopy};
 
 use crate::cluster::Cluster;
@@ -112,21 +114,5 @@ impl BackupSource {
     /// nobody needs them. Forgotten at a restart, after which no entry is purged for some minutes.
     pub fn keep_log(&self, keep: Option<KeepLog>) {
         *self.cluster.keep_log.lock() = keep;
-    }
-}
-
-/// What part of the log is kept for backups.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct KeepLog {
-    /// The last entry that is safe elsewhere.
-    pub after: u64,
-    /// Bytes of log that are kept at most.
-    pub at_most: u64,
-}
-
-impl KeepLog {
-    /// Whether an entry may be purged after which so many bytes were appended.
-    pub(crate) const fn lets_go(self, index: u64, followed_by: u64) -> bool {
-        index <= self.after || followed_by > self.at_most
     }
 }

@@ -16,6 +16,7 @@ use tonic::Status;
 use tonic::transport::{Endpoint, Uri};
 use woad_admission::{Source, Throttle};
 
+use super::JoinRefused;
 use super::{Cluster, nodes};
 use crate::limits::{FAILED_JOINS, JOINS};
 use crate::net::RefusedPeers;
@@ -136,23 +137,6 @@ impl Cluster {
             members: members.map(|(id, peer)| proto::Member { id, address: peer.address }).collect(),
         })
     }
-}
-
-/// Why a node was not let in.
-#[derive(Debug, thiserror::Error)]
-pub enum JoinRefused {
-    /// A member refused; the text is its reason.
-    #[error("the cluster refused: {0}")]
-    Refused(String),
-    /// No member could be reached.
-    #[error("no member answered: {0}")]
-    Unreachable(String),
-    /// The token is malformed.
-    #[error(transparent)]
-    Token(#[from] crate::trust::join_token::Malformed),
-    /// The cryptography provider could not make a key or a TLS configuration.
-    #[error("{0}")]
-    Crypto(String),
 }
 
 /// Asks the members that the token names, in turn, to let this node in. A member must present a certificate of the

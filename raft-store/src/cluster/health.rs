@@ -10,6 +10,7 @@ use raft_store_core::health::{ClusterHealth, MemberReport, Membership, SILENT_AF
 
 use super::Cluster;
 use super::control::pending_voters;
+use super::peer_status::disk_space;
 use crate::proto;
 
 /// Reports that are taken from one message at most: more than a cluster has members.
@@ -69,18 +70,12 @@ fn from_message(report: proto::MemberReport) -> (u64, MemberReport) {
         age: Duration::from_millis(report.age_ms),
         has_quorum: report.has_quorum,
         leader: Some(report.leader).filter(|leader| *leader != 0),
-        disk: disk(report.disk),
+        disk: disk_space(report.disk),
         clock_offset_ms: report.clock_offset_ms,
         fault: (!fault.is_empty()).then_some(fault),
         unanswered: unanswered.map(|missed| (missed.node, missed.calls)).collect(),
     };
     (report.node, known)
-}
-
-/// A state that a newer version has added counts as worse than all known ones.
-pub(super) fn disk(number: u32) -> DiskSpace {
-    let known = usize::try_from(number).ok().and_then(|number| DiskSpace::ALL.get(number));
-    known.copied().unwrap_or(DiskSpace::Exhausted)
 }
 
 impl Cluster {

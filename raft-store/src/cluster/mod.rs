@@ -8,8 +8,10 @@ mod disk_probe;
 mod files;
 mod handover;
 mod health;
+mod join_error;
 mod moved;
 mod nodes;
+mod peer_status;
 mod peers;
 mod reach;
 mod remove;
@@ -18,15 +20,16 @@ mod rotate;
 mod transfer;
 mod upgrade;
 
-pub(crate) use admit::{JoinRefused, ask_to_join};
+pub(crate) use admit::ask_to_join;
 pub(crate) use catching_up::{CatchingUp, LogRetention, MOST_BYTES};
 pub(crate) use files::NodeFiles;
 pub(crate) use handover::SYNC_STALL;
 pub(crate) use health::Reports;
+pub(crate) use join_error::JoinRefused;
 #[cfg(feature = "simulation")]
 pub(crate) use nodes::allocate;
 pub(crate) use nodes::{NodeState, Nodes, all_nodes, first_node, leave_only, removed_nodes, settle};
-pub(crate) use peers::Peers;
+pub(crate) use peer_status::Peers;
 pub(crate) use reach::Reach;
 
 use openraft::async_runtime::WatchReceiver;
@@ -40,14 +43,14 @@ use raft_store_core::{Mutant, Store, Timestamp};
 use crate::agreement::Quarantine;
 use crate::disk::{DiskMonitor, LogStore, SyncThread};
 use crate::env::SharedEnv;
-use crate::machine::{Observer, Shared};
+use crate::machine::{Observer, Raft, Shared};
 use crate::net::{Channels, Gate, Purpose, RefusedPeers};
 use crate::origin::{Freshness, LeaderReads, Offsets, Proposer};
 use crate::proto;
 use crate::renewal::Credentials;
 use crate::tasks::TrackedTasks;
 use crate::trust::{ClusterId, ClusterKeyId, KeyringSealer};
-use crate::types::{LogId, PeerNode, Raft};
+use crate::types::{LogId, PeerNode};
 
 /// How long an operator's change waits for one that is under way.
 const CHANGE_WAIT: std::time::Duration = std::time::Duration::from_secs(5);

@@ -1,68 +1,15 @@
 //! What members tell each other once a second: clocks, versions, how far they are.
 
-use std::collections::BTreeMap;
 use std::error::Error as _;
 use std::time::Duration;
 
-use parking_lot::Mutex;
 use raft_store_core::Level;
-use raft_store_core::cluster::DiskSpace;
-use raft_store_core::health::SILENT_AFTER;
 
-use super::{Cluster, health};
+use super::Cluster;
+use super::peer_status::Heard;
 use crate::convert::log_id_to;
 use crate::fault::Fault;
 use crate::proto;
-
-/// What a peer said last.
-#[derive(Clone)]
-pub(crate) struct Heard {
-    /// When, in boot time of this node.
-    at: Duration,
-    pub(crate) disk: DiskSpace,
-    /// The highest cluster level that it understands.
-    pub(crate) supports: Level,
-    pub(crate) version: String,
-    /// Where it is, by its own word. An older version says nothing.
-    pub(crate) address: String,
-}
-
-impl Heard {
-    fn new(at: Duration, disk: u32, supports: u32, version: &str, address: &str) -> Self {
-        Self {
-            at,
-            disk: health::disk(disk),
-            supports: Level(supports),
-            version: version.to_owned(),
-            address: address.to_owned(),
-        }
-    }
-}
-
-/// What each peer said last.
-#[derive(Default)]
-pub(crate) struct Peers(Mutex<BTreeMap<u64, Heard>>);
-
-impl Peers {
-    fn note(&self, node: u64, heard: Heard) {
-        self.0.lock().insert(node, heard);
-    }
-
-    /// What a peer said, if that was lately.
-    pub(crate) fn lately(&self, node: u64, now: Duration) -> Option<Heard> {
-        self.0.lock().get(&node).filter(|heard| now.saturating_sub(heard.at) < SILENT_AFTER).cloned()
-    }
-
-    /// What a peer has said since then.
-    pub(crate) fn since(&self, node: u64, then: Duration) -> Option<Heard> {
-        self.0.lock().get(&node).filter(|heard| heard.at >= then).cloned()
-    }
-
-    /// How much room a peer's disk has, if it was heard lately.
-    pub(crate) fn disk(&self, node: u64, now: Duration) -> Option<DiskSpace> {
-        Some(self.lately(node, now)?.disk)
-    }
-}
 
 /// A peer's answer takes no longer.
 const HELLO_WAIT: Duration = Duration::from_millis(800);

@@ -38,7 +38,10 @@ use crate::convert::{log_id_from, malformed, stored_membership_from};
 use crate::disk::{Database, StateView};
 use crate::env::SharedEnv;
 use crate::proto;
-use crate::types::{LogId, Snapshot, SnapshotMeta, StoredMembership, TypeConfig};
+use crate::types::{LogId, SnapshotMeta, StoredMembership, TypeConfig};
+
+pub(crate) type Snapshot = openraft::alias::SnapshotOf<TypeConfig, SnapshotSource>;
+pub(crate) type Raft = openraft::Raft<TypeConfig, Machine>;
 
 /// Sees the state after every apply that touched the store's own tables (ids below 100).
 pub(crate) trait Observer: Send + Sync {

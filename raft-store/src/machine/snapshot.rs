@@ -9,9 +9,10 @@ use raft_store_core::apply::Position;
 use raft_store_core::kv::Pair;
 use raft_store_core::{Keyspace, KvError, ReadKv};
 
+use super::Snapshot;
 use super::{Shared, load_progress};
 use crate::disk::{Reader, SharedVolume, StateView};
-use crate::types::{Snapshot, SnapshotMeta};
+use crate::types::SnapshotMeta;
 
 /// The bytes of a snapshot, wherever they are.
 #[derive(Clone, Debug)]

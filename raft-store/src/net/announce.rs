@@ -9,7 +9,8 @@ use prost::Message;
 use tonic::metadata::{MetadataMap, MetadataValue};
 
 use crate::convert::{log_id_from, log_id_to, malformed, vote_from, vote_to};
-use crate::types::{LogId, Raft, Vote};
+use crate::machine::Raft;
+use crate::types::{LogId, Vote};
 
 /// The headers. What a member doesn't have is absent.
 const LAST_LOG: &str = "woad-last-log-bin";

@@ -29,11 +29,11 @@ use crate::cluster::{CatchingUp, LogRetention, Reach};
 use crate::convert::{log_id_from, log_id_to, malformed, optional_log_id_from, record_to, vote_from, vote_to};
 use crate::env::SharedEnv;
 use crate::fault::Faults;
-use crate::machine::SnapshotSource;
+use crate::machine::{Snapshot, SnapshotSource};
 use crate::metrics::PeerFailures;
 use crate::proto::peer_client::PeerClient;
 use crate::proto::{self, append_response, transfer_response};
-use crate::types::{LogId, PeerNode, Snapshot, TypeConfig, Vote};
+use crate::types::{LogId, PeerNode, TypeConfig, Vote};
 
 /// Makes network clients.
 #[derive(Clone)]

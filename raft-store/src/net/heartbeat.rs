@@ -9,8 +9,9 @@ use openraft::raft::{AppendEntriesRequest, AppendError, AppendResult};
 use raft_store_core::Mutant;
 
 use crate::convert::{log_id_from, log_id_to, malformed, optional_log_id_from, vote_from, vote_to};
+use crate::machine::Raft;
 use crate::proto::{self, heartbeat_response::Result as Answer};
-use crate::types::{Raft, TypeConfig};
+use crate::types::TypeConfig;
 
 pub(crate) fn request_to(request: &AppendEntriesRequest<TypeConfig>) -> proto::HeartbeatRequest {
     proto::HeartbeatRequest {

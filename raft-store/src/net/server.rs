@@ -21,9 +21,10 @@ use super::news::news;
 use super::{RefusedPeers, heartbeat, keep_alive, snapshots};
 use crate::cluster::Cluster;
 use crate::convert::{log_id_to, optional_log_id_from, record_from, vote_from, vote_to};
+use crate::machine::{Raft, Snapshot};
 use crate::origin::{ProposalRefused, Proposed, Proposer};
 use crate::proto::{self, append_response, transfer_response};
-use crate::types::{Raft, Snapshot, TypeConfig, Vote};
+use crate::types::{TypeConfig, Vote};
 
 /// Answers peers.
 #[derive(Clone)]

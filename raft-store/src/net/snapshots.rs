@@ -15,10 +15,10 @@ use crate::convert::vote_from;
 use crate::disk::SharedVolume;
 use crate::env::SharedEnv;
 use crate::fault::Faults;
-use crate::machine::{Chunks, Heading, Received, SnapshotSource, meta_of};
+use crate::machine::{Chunks, Heading, Received, Snapshot, SnapshotSource, meta_of};
 use crate::proto::peer_client::PeerClient;
 use crate::proto::{SnapshotChunk, snapshot_chunk::Part};
-use crate::types::{Snapshot, SnapshotMeta, Vote};
+use crate::types::{SnapshotMeta, Vote};
 
 /// Chunks read ahead of the network.
 const AHEAD: usize = 4;

@@ -21,6 +21,7 @@ use crate::duties::Duties;
 use crate::env::SharedEnv;
 use crate::fault::Fault;
 use crate::filling::IndexFilling;
+use crate::machine::Raft;
 use crate::machine::{Machine, Observer};
 use crate::metrics::{PeerFailures, StoreMetrics};
 use crate::net::{Channels, Doors, Gate, HeartbeatAcks, NetworkFactory, PeerService, Replicated, TlsNet, serve_tls};
@@ -31,7 +32,6 @@ use crate::renewal::{Credentials, Renewal};
 use crate::tasks::TrackedTasks;
 use crate::trust::keyring::DataKey;
 use crate::trust::{ClusterId, ClusterKey, KeyringSealer, NodeIdentity, PeerTls};
-use crate::types::Raft;
 
 /// Milliseconds between two heartbeats; reads send additional ones. It is more than a round trip between distant sites, because
 /// openraft logs a heartbeat without a response in this time as failed.

@@ -74,7 +74,7 @@ enum Evaluated {
 impl Origin {
     #[expect(clippy::too_many_arguments, reason = "called once, where everything meets")]
     pub(crate) fn new(
-        raft: crate::types::Raft,
+        raft: crate::machine::Raft,
         forwarder: super::Forwarder,
         read_index: ReadIndex,
         freshness: Arc<Freshness>,

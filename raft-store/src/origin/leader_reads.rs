@@ -9,8 +9,8 @@ use raft_store_core::Timestamp;
 use tokio::time::{Instant, timeout_at};
 
 use super::leader_time::LeaderTime;
+use crate::machine::Raft;
 use crate::net::HeartbeatAcks;
-use crate::types::Raft;
 
 /// How long the leader waits for a quorum's responses.
 const QUORUM_WAIT: Duration = Duration::from_millis(400);

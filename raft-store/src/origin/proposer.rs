@@ -16,9 +16,9 @@ use tokio::sync::mpsc;
 
 use super::disk_admission::DiskAdmission;
 use super::stamper::Offsets;
-use crate::machine::Shared;
+use crate::machine::{Raft, Shared};
 use crate::proto::{self, RefusalKind};
-use crate::types::{Callback, LeaderId, Proposal, Raft};
+use crate::types::{Callback, LeaderId, Proposal};
 
 /// Proposals waiting for the proposer; more wait at their origins.
 const QUEUE: usize = 1024;

@@ -15,11 +15,11 @@ use tokio::sync::{mpsc, oneshot};
 use super::freshness::{Freshness, Sent};
 use super::leader_reads::LeaderReads;
 use super::leader_time::LeaderTime;
+use crate::machine::Raft;
 use crate::machine::Shared;
 use crate::metrics::StoreMetrics;
 use crate::net::{Channels, Line, Purpose};
 use crate::proto;
-use crate::types::Raft;
 
 /// How long a follower waits for the leader's answer.
 const CALL_WAIT: Duration = Duration::from_millis(450);

@@ -13,9 +13,9 @@ use tokio::time::{Instant, sleep_until, timeout_at};
 
 use super::forward::{Attempt, Forwarder, Refusal, Sends};
 use super::proposer::ProposalRefused;
-use crate::machine::Shared;
+use crate::machine::{Raft, Shared};
 use crate::proto::RefusalKind;
-use crate::types::{Raft, Vote};
+use crate::types::Vote;
 
 /// An attempt without outcome is sent again after this long: a stream may have broken unnoticed.
 const RESEND: Duration = Duration::from_secs(1);

@@ -13,18 +13,20 @@ use crate::refused::{Done, Refused};
 /// Characters of what was asked for that an error repeats.
 const QUOTED: usize = 100;
 
-pub(crate) fn quoted(text: &str) -> String {
+/// Shortens caller-supplied text to one line, for use in an error message.
+#[must_use]
+pub fn quoted(text: &str) -> String {
     one_line(text, QUOTED)
 }
 
 /// Requires a right, and a cluster that has these tables.
-pub(crate) fn may<'a>(read: &impl Read, realm: &'a RealmId, caller: &'a Caller, right: Right) -> Done<Allowed<'a>> {
+pub fn may<'a>(read: &impl Read, realm: &'a RealmId, caller: &'a Caller, right: Right) -> Done<Allowed<'a>> {
     let allowed = access::may(read, realm, caller, right)?;
     if read.level() < Level::PEOPLE { Refused::TooEarly.stop() } else { Ok(allowed) }
 }
 
 /// Whether the caller has a right that is not one over a person.
-pub(crate) fn has(read: &impl Read, realm: &RealmId, caller: &Caller, right: Right) -> Result<bool, Abort> {
+pub fn has(read: &impl Read, realm: &RealmId, caller: &Caller, right: Right) -> Result<bool, Abort> {
     Ok(access::which(read, realm, caller, &[right])? == [true])
 }
 
@@ -38,7 +40,7 @@ pub(crate) fn user(read: &impl Read, realm: &RealmId, text: &str) -> Done<Stored
 }
 
 /// By id or full name.
-pub(crate) fn group(read: &impl Read, realm: &RealmId, text: &str) -> Done<GroupId> {
+pub fn group(read: &impl Read, realm: &RealmId, text: &str) -> Done<GroupId> {
     let found = match GroupId::parse(trimmed(text)) {
         Ok(id) => domain::group::get(read, realm, id)?,
         Err(_) => domain::group::by_full_name(read, realm, trimmed(text).trim_matches('/'))?,
@@ -46,7 +48,8 @@ pub(crate) fn group(read: &impl Read, realm: &RealmId, text: &str) -> Done<Group
     Ok(found.ok_or_else(|| Refused::NoGroup(quoted(text)))?.key.1)
 }
 
-pub(crate) fn client(read: &impl Read, realm: &RealmId, text: &str) -> Done<Stored<Clients>> {
+/// Finds a client by its ID.
+pub fn client(read: &impl Read, realm: &RealmId, text: &str) -> Done<Stored<Clients>> {
     let found = ClientId::parse(trimmed(text)).ok().map(|id| domain::client::get(read, realm, &id)).transpose()?;
     Ok(found.flatten().ok_or_else(|| Refused::NoClient(quoted(text)))?)
 }
@@ -78,6 +81,7 @@ pub(crate) const fn kind_of(holder: Holder) -> &'static str {
 }
 
 /// An id as records keep it.
-pub(crate) fn id(bytes: &[u8]) -> Option<[u8; 16]> {
+#[must_use]
+pub fn id(bytes: &[u8]) -> Option<[u8; 16]> {
     bytes.try_into().ok()
 }

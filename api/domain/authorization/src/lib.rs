@@ -6,8 +6,11 @@
 
 #![expect(clippy::missing_errors_doc, reason = "said once, above")]
 
-pub mod event;
-mod find;
+// `testing.rs` is shared with `woad-events`, and names this crate in both.
+#[cfg(test)]
+extern crate self as woad_authorization;
+
+pub mod find;
 pub mod organisation;
 pub mod policy;
 mod refused;
@@ -15,7 +18,7 @@ pub mod report;
 pub mod review;
 pub mod role;
 pub mod sweep;
-mod time;
+pub mod time;
 
 #[cfg(test)]
 mod testing;

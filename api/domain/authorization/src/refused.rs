@@ -109,12 +109,13 @@ pub enum Refused {
 }
 
 impl Refused {
-    pub(crate) fn field(name: &'static str, why: impl std::fmt::Display) -> Self {
+    /// Creates the error for an invalid field.
+    pub fn field(name: &'static str, why: impl std::fmt::Display) -> Self {
         Self::Field(name, why.to_string())
     }
 
     /// Ends a function with it.
-    pub(crate) fn stop<T>(self) -> Done<T> {
+    pub fn stop<T>(self) -> Done<T> {
         Err(self.into())
     }
 }

@@ -8,7 +8,7 @@ use woad_identity::app_role::{Assignments, Catalogues};
 use woad_identity::policy_set::{KEPT_VERSIONS, PolicyFiles, PolicySets, PolicyVersions};
 use woad_identity::receiver::{ReceiversOfRealm, SentPeople};
 
-use crate::event;
+use woad_identity::receiver::ledger;
 
 /// How far a sweep of a realm has come.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -59,7 +59,7 @@ impl Sweep {
             })?,
             1 => page::<PolicyFiles>(tx, realm, (after, 10), is_named)?,
             2 => {
-                let ledgers: Vec<String> = tx.all::<ReceiversOfRealm>(realm)?.iter().map(event::ledger).collect();
+                let ledgers: Vec<String> = tx.all::<ReceiversOfRealm>(realm)?.iter().map(ledger).collect();
                 page::<SentPeople>(tx, realm, (after, 200), |_, sent| Ok(ledgers.contains(&sent.key.1)))?
             }
             _ => return Ok(TxDecision::NoWrite(None)),

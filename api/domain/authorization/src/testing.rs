@@ -14,9 +14,9 @@ use woad_identity::{Caller, ClientId, GroupId, UserId, session};
 pub(crate) use woad_test_realm::vo;
 use woad_test_realm::{NOW_MS, TestRealm, cheap_password};
 
-use crate::Done;
-use crate::report::{self, Report, Table};
-use crate::role::{self, RoleFields, RoleName};
+use woad_authorization::Done;
+use woad_authorization::report::{self, Report, Table};
+use woad_authorization::role::{self, RoleFields, RoleName};
 
 /// Administrators.
 pub(crate) const ADA: UserId = UserId([0xa1; 16]);

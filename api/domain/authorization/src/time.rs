@@ -7,7 +7,8 @@ use serde_json::Value;
 pub(crate) const DAY_MS: u64 = 86_400_000;
 
 /// A moment in RFC 3339's form, to the second, in UTC; null for zero.
-pub(crate) fn moment(ms: u64) -> Value {
+#[must_use]
+pub fn moment(ms: u64) -> Value {
     let at = i64::try_from(ms / 1000)
         .ok()
         .filter(|_| ms != 0)

@@ -13,16 +13,16 @@ use crate::ids::{ManagerId, RealmId};
 pub mod user {
     use raft_store_core::{Abort, Read, Stored};
 
+    pub use crate::authentication::signin::last_login::last_login;
     use crate::obstacle::{self, Way};
-    pub use crate::people::user::administrators::active as active_administrators;
-    pub use crate::people::user::full_name::called_alike;
-    pub use crate::people::user::lookup::{
+    use crate::user::{CertificateIdentity, LinkedIdentity, Users};
+    pub use crate::users::user::administrators::active as active_administrators;
+    pub use crate::users::user::full_name::called_alike;
+    pub use crate::users::user::lookup::{
         by_certificate, by_email, by_identity, by_name, by_subject, get, has_ended, is_active, list,
     };
-    pub use crate::people::user::managed::{forget_password, of_manager, set_managed};
-    pub use crate::people::user::prove_address::prove_address;
-    pub use crate::signing_in::signin::last_login::last_login;
-    use crate::user::{CertificateIdentity, LinkedIdentity, Users};
+    pub use crate::users::user::managed::{forget_password, of_manager, set_managed};
+    pub use crate::users::user::prove_address::prove_address;
     use crate::{RealmId, UserId};
 
     /// Whether somebody's tokens would count now: they are neither suspended nor ended, and their provider vouches for them.
@@ -61,10 +61,10 @@ pub mod user {
 /// Finding groups, and who is in them.
 pub mod group {
     pub use crate::group::member::memberships_within;
-    pub use crate::people::group::lookup::{
+    pub use crate::users::group::lookup::{
         by_full_name, chain, full_name, get, groups_of, list, managed_by, managers, members, memberships_of, subgroups,
     };
-    pub use crate::people::group::manages::{manages, manages_any};
+    pub use crate::users::group::manages::{manages, manages_any};
 }
 
 /// References between the objects of a realm.
@@ -76,7 +76,7 @@ pub mod references {
 
 /// Who has which role of an application.
 pub mod app_role {
-    pub use crate::people::app_role::held::{given_to, of_groups};
+    pub use crate::users::app_role::held::{given_to, of_groups};
 }
 
 /// Finding clients, and what they call people.
@@ -143,7 +143,7 @@ pub fn is_of_past_life(read: &impl Read, written: Revision) -> Result<bool, Abor
 
 /// Who has which role.
 pub mod role {
-    pub use crate::people::role::held::{are_given_to, given, groups_managed_by, of_person};
+    pub use crate::users::role::held::{are_given_to, given, groups_managed_by, of_person};
 }
 
 /// Permission by proof: the calling function has just verified a secret, and whoever holds that secret may do this.

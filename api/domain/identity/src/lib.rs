@@ -11,25 +11,26 @@
 //! [`Read::now`]: raft_store_core::Read::now
 
 pub mod access;
+mod authentication;
 mod clients;
 pub mod domain;
 mod domain_error;
+mod events;
 #[doc(hidden)]
 pub mod fuzz;
-mod history;
 pub mod ids;
-mod joining;
 mod json;
+mod lifecycle;
 pub mod listing;
 pub mod opaque;
-mod people;
+mod protocols;
 mod realms;
 pub mod references;
-mod signing_in;
 pub mod step;
 pub mod tables;
 pub mod text;
 mod tokens;
+mod users;
 
 #[cfg(test)]
 mod golden;
@@ -41,24 +42,23 @@ mod testing;
 use raft_store_core::{Abort, TxDecision};
 
 pub use access::{Caller, Who};
+pub use authentication::{backchannel, continuation, csrf, factor, link, logout, password, pending, session, signin};
 pub use clients::{client, policy_set};
 pub use domain_error::{Class, DomainError, Refusal};
-pub use history::{audit, figures, outbox, receiver, refusal, schedule};
+pub use events::{audit, figures, outbox, receiver, refusal, schedule};
 pub use ids::{ClientId, GroupId, InvalidId, InvitationId, Kid, ManagerId, RealmId, RequestId, UserId, VoName};
-pub use joining::{
+pub use lifecycle::{
     ending, erasure, group_request, import, imported, invitation, last_use, letter_text, mail_count, mail_mark,
     registration, rules, uses,
 };
-pub use people::{app_role, group, idm, obstacle, organisation, own_data, review, role, user, voms};
+pub use protocols::oauth::{authorize, code, device, direct, exchange, refresh};
+pub use protocols::{federation, saml, voms};
 pub use realms::{applied, realm, restore, settings};
-pub use signing_in::{backchannel, continuation, csrf, factor, link, logout, password, pending, session, signin};
 pub use tables::{late_indexes, tables};
-pub use tokens::{
-    audience, authorize, binding, code, consent, device, direct, discovery, exchange, federation, grant, keys, policy,
-    presented, realm_scope, refresh, saml, scope, token,
-};
+pub use tokens::{audience, binding, consent, discovery, grant, keys, policy, presented, realm_scope, scope, token};
+pub use users::{app_role, group, idm, obstacle, organisation, own_data, review, role, user};
 
-use history::event;
+use events::event;
 
 /// The result of a function that writes: inner, the domain's answer or refusal; outer, a failure of the store.
 pub type Decided<T, E> = Result<TxDecision<Result<T, E>>, Abort>;

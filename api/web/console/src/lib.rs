@@ -16,6 +16,7 @@ mod panel;
 mod people;
 mod referrers;
 mod reports;
+mod requests;
 mod search;
 mod settings;
 mod try_it;
@@ -33,6 +34,7 @@ pub fn routes() -> Routes<Services> {
         own_applications::routes(),
         overview::routes(),
         search::routes(),
+        requests::routes(),
         people::routes(),
         groups::routes(),
         applications::routes(),

@@ -9,24 +9,19 @@ mod consent;
 mod device;
 mod factor;
 mod forgotten;
-mod group_requests;
 mod home;
 mod identity_source;
 mod invitation;
 mod link;
 mod login;
 mod logout;
-mod mail_words;
 mod mailed_link;
 mod new_password;
 mod pending;
-mod profile_inputs;
 mod profile_page;
 mod register;
-mod requests;
 mod rules;
-mod saml_application;
-mod saml_page;
+mod saml;
 mod somebody_else;
 
 #[cfg(test)]
@@ -75,15 +70,13 @@ mod unavailable_test;
 use axum::Router;
 use woad_http::{Answers, Route, Routes, Services, Shape, edge};
 use woad_ui::{
-    client_words, come_back, error, faults, html, input, language, message, moment, page, scopes, shell, support, text,
-    ui, visit,
+    client_words, come_back, error, faults, html, input, language, message, moment, page, profile_inputs, scopes,
+    shell, support, text, ui, visit,
 };
-
-use crate::login::provider::saml;
 
 /// Those by which people sign in elsewhere, and those for SAML applications.
 fn of_providers() -> Routes<Services> {
-    saml_application::routes()
+    saml::idp::routes()
         .into_iter()
         .fold(Routes::new(Shape::OAuth), Routes::with)
         .with(Route::get("/login/with/{id}", login::provider::depart))
@@ -91,17 +84,17 @@ fn of_providers() -> Routes<Services> {
         .with(Route::post("/login/with/{id}/back", login::provider::posted))
         .with(Route::get("/openid_connect_login", login::provider::common))
         .with(Route::post("/openid_connect_login", login::provider::posted))
-        .with(Route::get("/login/with/{id}/institutes", saml::choose))
-        .with(Route::get("/saml/login", saml::indigo_login))
-        .with(Route::get("/saml/discovery", saml::indigo_login))
-        .with(Route::get("/saml/idps", saml::list))
-        .with(Route::get("/saml/SSO", saml::back))
-        .with(Route::post("/saml/SSO", saml::posted))
+        .with(Route::get("/login/with/{id}/institutes", saml::sp::choose))
+        .with(Route::get("/saml/login", saml::sp::indigo_login))
+        .with(Route::get("/saml/discovery", saml::sp::indigo_login))
+        .with(Route::get("/saml/idps", saml::sp::list))
+        .with(Route::get("/saml/SSO", saml::sp::back))
+        .with(Route::post("/saml/SSO", saml::sp::posted))
         .with(Route::get("/saml/logout", logout::show))
-        .with(Route::get("/saml/SingleLogout", saml::logout_redirected))
-        .with(Route::post("/saml/SingleLogout", saml::logout_posted))
-        .with(Route::get("/saml/metadata", saml::metadata))
-        .with(Route::get("/saml/metadata/{id}", saml::metadata))
+        .with(Route::get("/saml/SingleLogout", saml::sp::logout_redirected))
+        .with(Route::post("/saml/SingleLogout", saml::sp::logout_posted))
+        .with(Route::get("/saml/metadata", saml::sp::metadata))
+        .with(Route::get("/saml/metadata/{id}", saml::sp::metadata))
         .with(Route::get("/login/welcome", login::provider::welcome))
 }
 
@@ -176,16 +169,6 @@ pub fn routes() -> Routes<Services> {
         .with(Route::post("/register/confirm/{token}", register::confirm))
         .with(Route::get("/invitation/{token}", invitation::show))
         .with(Route::post("/invitation/{token}", invitation::submit))
-        .with(Route::get("/requests", requests::show))
-        .with(Route::post("/requests", requests::decide))
-        .with(Route::get("/requests/{id}", requests::show_one))
-        .with(Route::post("/requests/{id}", requests::change_one))
-        .with(Route::get("/requests/groups", group_requests::show))
-        .with(Route::post("/requests/groups", group_requests::decide))
-        .with(Route::get("/requests/groups/{group}", group_requests::show_ends))
-        .with(Route::post("/requests/groups/{group}", group_requests::extend))
-        .with(Route::get("/requests/invitations", requests::show_invitations))
-        .with(Route::post("/requests/invitations", requests::invite))
         .with(Route::get("/link/{token}", link::show))
         .with(Route::post("/link/{token}", link::submit))
         .with(Route::get("/woad/style.css", ui::style))

@@ -18,9 +18,9 @@ use woad_identity::{client, csrf};
 
 use crate::error::PageError;
 use crate::html::around;
-use crate::login::provider::saml;
 use crate::pending::Onwards;
-use crate::saml_application::by_way_of_applications;
+use crate::saml;
+use crate::saml::idp::by_way_of_applications;
 use crate::shell::Shell;
 use crate::visit::Visit;
 use crate::{language, page};
@@ -148,7 +148,7 @@ async fn end(visit: &Visit, session: &LiveSession, next: &str) -> Result<Respons
     let realm = &visit.call.realm.key;
     let next = &visit.view(Freshness::Local, |view| by_way_of_applications(view, session, next)).await?;
     let _already_over = visit.transact(|tx| session::sign_out(tx, realm, session.hash(), &caller)).await?;
-    Ok(cleared(saml::farewell(visit, session, next).await?.unwrap_or_else(|| page::see_other(next))))
+    Ok(cleared(saml::sp::farewell(visit, session, next).await?.unwrap_or_else(|| page::see_other(next))))
 }
 
 /// Where the client wants the browser, else the login page.

@@ -7,6 +7,7 @@ use std::time::Duration;
 use axum::Router;
 use prometheus::Registry;
 use raft_store_core::{Abort, Stored, View};
+use woad_http::{Answers, Shape, edge};
 use woad_http::{Metrics, Services};
 use woad_identity::audience::Audience;
 use woad_identity::authorize::AuthorizationRequest;
@@ -79,7 +80,11 @@ impl World {
         realm.decided(|tx| realm::update(tx, &vo(), &patch, None, &Caller::system()));
         let registry = Registry::new();
         let services = Services::new(realm.store(), Metrics::register(&registry).unwrap());
-        let router = crate::router(change(services.with_pages(Arc::new(woad_ui::error::Pages))));
+        let services = change(services.with_pages(Arc::new(woad_ui::error::Pages)));
+        let (answers, metrics) = (Answers::from(Shape::OAuth).with_pages(services.clone()), services.metrics.clone());
+        // Registrations, invitations and group requests are approved in the console.
+        let console = woad_console::routes().into_router(services.clone());
+        let router = edge::wrap(crate::routes().into_router(services).merge(console), answers, metrics);
         let world = Self { realm, registry, router };
         world.person("alice", 1);
         world.person("bob", 2);

@@ -5,8 +5,8 @@ use serde_json::{Value, json};
 use woad_admin_api::cluster::{SEARCH_EVENTS, SEARCH_REALM_EVENTS};
 
 use super::{ChainArgs, Operator, PAGE, events};
-use crate::commands::moment::{Moment, since, until};
 use crate::failure::Failure;
+use crate::moment::{Moment, since, until};
 use crate::output::note;
 
 /// Which events. Each option leaves out those that it does not fit.
@@ -58,7 +58,7 @@ impl SearchArgs {
 }
 
 /// Shows the newest events that fit, the oldest of them first as in every list of events.
-pub(super) async fn run(operator: &Operator, chain: &ChainArgs, args: &SearchArgs, limit: u64) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, chain: &ChainArgs, args: &SearchArgs, limit: u64) -> Result<(), Failure> {
     let (mut found, mut before): (Vec<Value>, _) = (Vec::new(), args.before);
     // A node looks at some thousand events for an answer: that it found none does not mean that there is none.
     loop {

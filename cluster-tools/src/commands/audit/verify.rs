@@ -9,8 +9,8 @@ use serde_json::json;
 
 use super::{ChainArgs, Operator, PAGE};
 use crate::chain::{Anchors, End, Record, Verifier};
-use crate::commands::input;
 use crate::failure::Failure;
+use crate::input;
 
 #[derive(Args)]
 pub(crate) struct VerifyArgs {
@@ -98,7 +98,7 @@ fn of_file(path: &Path, verifying: &mut Verifying) -> Result<(), Failure> {
     if ended { Ok(()) } else { Err(Failure::Disagreement("the chain is broken: the file has no end".to_owned())) }
 }
 
-pub(super) async fn run(operator: &Operator, args: VerifyArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: VerifyArgs) -> Result<(), Failure> {
     let mut verifying = Verifying::default();
     if let Some(path) = &args.file {
         of_file(path, &mut verifying)?;

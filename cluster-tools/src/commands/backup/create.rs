@@ -17,9 +17,9 @@ use super::Operator;
 use super::target::{Place, StoreArgs, address, failed};
 use crate::admin::{Admin, Call};
 use crate::failure::Failure;
+use crate::import::records::Progress;
 use crate::output::note;
 use crate::table::cell;
-use crate::transfer::Progress;
 use crate::units;
 
 #[derive(Args)]
@@ -74,7 +74,7 @@ pub(crate) async fn make(
     Ok(Made { backup, records, took: began.elapsed() })
 }
 
-pub(super) async fn run(operator: &Operator, args: CreateArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: CreateArgs) -> Result<(), Failure> {
     let place = Place::find(operator, "--to", args.to.as_ref(), &args.store).await?;
     if let (true, Address::Folder(path)) = (args.new, &place.address) {
         make_folder(path, &operator.admin).map_err(|source| Failure::File { path: path.clone(), source })?;

@@ -13,11 +13,12 @@ use super::Operator;
 use super::extract_warnings::warnings;
 use crate::admin::Call;
 use crate::commands::restore::{How, SourceArgs, with_copy};
+use crate::export::Broken;
+use crate::export::extract::{Deleted, ExtractSummary, Wanted, extract};
 use crate::failure::Failure;
 use crate::output::note;
 use crate::private_file;
 use crate::table::{cell, list};
-use crate::transfer::{Broken, Deleted, ExtractSummary, Wanted, extract};
 use crate::units;
 
 /// The variable that names the realm of commands that don't.
@@ -62,7 +63,7 @@ impl ExtractArgs {
     }
 }
 
-pub(super) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: ExtractArgs) -> Result<(), Failure> {
     let broken = |broken: Broken| match broken {
         Broken::Node(failure) => failure,
         Broken::Writing(source) => Failure::File { path: args.out.clone(), source },

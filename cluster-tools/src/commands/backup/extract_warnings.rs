@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value;
 
 use crate::admin::{Admin, Call};
+use crate::export::extract::{ExtractSummary, Wanted};
 use crate::failure::Failure;
 use crate::table::{cell, list};
-use crate::transfer::{ExtractSummary, Wanted};
 
 /// The most users that one line names, so that an emptied group does not bury the other warnings.
 const MAX_NAMES: usize = 20;

@@ -6,7 +6,7 @@ use super::Operator;
 use super::target::KeyArgs;
 use crate::failure::Failure;
 
-pub(super) async fn run(operator: &Operator, args: KeyArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: KeyArgs) -> Result<(), Failure> {
     let keys = args.keys(operator).await?;
     let keys: Vec<_> = std::iter::once(keys.sealing).chain(keys.earlier).collect();
     let shown = keys.iter().map(|key| json!({ "id": key.id(), "identity": *key.identity_text() }));

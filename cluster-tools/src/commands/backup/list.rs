@@ -11,7 +11,7 @@ use crate::failure::Failure;
 use crate::table::columns;
 use crate::units;
 
-pub(super) async fn run(operator: &Operator, args: FromArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: FromArgs) -> Result<(), Failure> {
     let (_, life) = args.open(operator).await?;
     let answer = json!({ "cluster": life, "restorable_until_ms": life.restorable_until() });
     operator.output.show(&answer, |_| table(&life, operator.output.is_wide()))

@@ -28,7 +28,7 @@ pub(crate) struct PruneArgs {
     confirmation: Confirmation,
 }
 
-pub(super) async fn run(operator: &Operator, args: PruneArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: PruneArgs) -> Result<(), Failure> {
     let (target, life) = args.from.open(operator).await?;
     let keys = args.keys.keys(operator).await?;
     args.confirmation.ask("Remove the older backups? They can't be brought back.")?;

@@ -7,8 +7,8 @@ use woad_backup::{Backup, open_segment};
 use super::Operator;
 use super::target::{FromArgs, KeyArgs, failed};
 use crate::failure::Failure;
+use crate::import::records::Progress;
 use crate::output::note;
-use crate::transfer::Progress;
 use crate::units;
 
 #[derive(Args)]
@@ -35,7 +35,7 @@ fn choose<'a>(backups: &'a [Backup], name: Option<&str>) -> Result<&'a Backup, F
     }
 }
 
-pub(super) async fn run(operator: &Operator, args: VerifyArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: VerifyArgs) -> Result<(), Failure> {
     let (target, life) = args.from.open(operator).await?;
     let backup = choose(&life.backups, args.name.as_deref())?;
     let keys = args.keys.keys(operator).await?;

@@ -9,9 +9,9 @@ use serde_json::{Map, Value};
 
 use crate::commands::declared::{ClientFields, DeclaredArgs};
 use crate::commands::grant_type::grant_type;
-use crate::commands::input::{self, repeated};
 use crate::commands::scopes::scopes;
 use crate::failure::Failure;
+use crate::input::{self, repeated};
 use crate::table::cell;
 
 /// What may be said of a client, by INDIGO's names. An empty text unsets, as the only one of a list too; a list is replaced

@@ -148,7 +148,7 @@ pub(in crate::commands) fn wall_ms() -> u64 {
     u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
 }
 
-pub(super) async fn run(operator: &Operator) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator) -> Result<(), Failure> {
     let status = operator.call(Call::ask(&STATUS, &[])).await?;
     let found = findings(&status, wall_ms());
     let health = |name: &str| status.pointer(&format!("/health/{name}")).cloned();

@@ -38,7 +38,7 @@ pub(in crate::commands) fn program(named: Option<PathBuf>) -> PathBuf {
     named.or_else(beside).unwrap_or_else(|| PathBuf::from("woad"))
 }
 
-pub(super) async fn run(operator: &Operator, args: RecoverArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: RecoverArgs) -> Result<(), Failure> {
     if operator.call(Call::ask(&STATUS, &[])).await.is_ok() {
         let why = "the node runs: stop it first, and only if its quorum is lost for ever (woadctl cluster status)";
         return Err(Failure::Usage(why.to_owned()));

@@ -143,7 +143,7 @@ fn keep(path: &Path, token: &str) -> Result<(), Failure> {
     written.map_err(|source| Failure::File { path: path.to_owned(), source })
 }
 
-pub(super) async fn run(operator: &Operator, args: ReplaceArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: ReplaceArgs) -> Result<(), Failure> {
     let ReplaceArgs { node, token_file, ttl, keys, confirmation } = args;
     let mut watch = Watch { operator, said: String::new() };
     let status = watch.look().await?;

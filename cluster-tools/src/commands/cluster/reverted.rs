@@ -19,7 +19,7 @@ pub(crate) struct RevertedArgs {
     confirmation: Confirmation,
 }
 
-pub(super) async fn run(operator: &Operator, args: &RevertedArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: &RevertedArgs) -> Result<(), Failure> {
     if args.acknowledge {
         return acknowledge(operator, &args.confirmation).await;
     }

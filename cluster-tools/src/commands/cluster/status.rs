@@ -159,7 +159,7 @@ fn rotations(status: &Value) -> String {
     if rows.is_empty() { rows } else { format!("\nROTATIONS\n{rows}") }
 }
 
-pub(super) async fn run(operator: &Operator) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator) -> Result<(), Failure> {
     let mut status = operator.call(Call::ask(&STATUS, &[])).await?;
     // Nodes of the first release have no such request.
     if let Ok(programs) = operator.call(Call::ask(&PROGRAMS, &[])).await {

@@ -60,7 +60,7 @@ pub(super) fn complaint(round: &Value) -> Option<String> {
     }
 }
 
-pub(super) async fn run(operator: &Operator, args: VerifyArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: VerifyArgs) -> Result<(), Failure> {
     let begun = operator.call(Call::ask(&VERIFY, &[])).await?;
     let index = begun.get("index").and_then(Value::as_u64).ok_or(Failure::Answer)?;
     let until = Instant::now() + args.within;

@@ -8,8 +8,8 @@ use super::env::{self, is_environment};
 use super::reference::{Or, Part, Reference, literal, parts, refers};
 use super::setting::{self, Outcome, Setting};
 use super::yaml::{self, Said};
-use crate::commands::input;
 use crate::failure::Failure;
+use crate::input;
 
 /// Files within files, within files: more is no configuration.
 const DEPTH: usize = 3;

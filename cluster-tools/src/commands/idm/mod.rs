@@ -15,10 +15,11 @@ use woad_admin_api::idm::{
 use woad_admin_api::span;
 use woad_settings::idm::PRESETS;
 
-use super::{Operator, idle, input};
+use super::{Operator, idle};
 use crate::admin::{Call, Pages, reference};
 use crate::confirm::Confirmation;
 use crate::failure::Failure;
+use crate::input;
 use crate::output::note;
 use crate::table::{cell, columns, fields, rows};
 use settings::SettingArgs;

@@ -8,8 +8,8 @@ use woad_admin_api::Secret;
 use woad_admin_api::idm::Settings;
 use woad_settings::idm::{Kind, SETTINGS, Setting, Type};
 
-use crate::commands::input;
 use crate::failure::Failure;
+use crate::input;
 
 const UNSET: &str = "unset";
 

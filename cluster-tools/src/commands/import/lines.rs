@@ -7,11 +7,12 @@ use clap::Args;
 use parking_lot::Mutex;
 use serde_json::Value;
 
-use crate::commands::{Operator, input};
+use crate::commands::Operator;
 use crate::failure::Failure;
+use crate::import::records::{AT_ONCE, Import, Kind, Progress, Tally, read, sheet};
+use crate::input;
 use crate::output::note;
 use crate::table::{cell, columns, list};
-use crate::transfer::{AT_ONCE, Import, Kind, Progress, Tally, read, sheet};
 
 /// Most concurrent requests. More would only wait at the node.
 const MOST_AT_ONCE: i64 = 64;
@@ -61,7 +62,7 @@ fn table(answer: &Value) -> String {
     out
 }
 
-pub(super) async fn run(operator: &Operator, args: LinesArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: LinesArgs) -> Result<(), Failure> {
     let mut file = BufReader::new(input::open(&args.file)?);
     let failed = |source| Failure::File { path: args.file.clone(), source };
     let (mut start, mut is_sheet) = (Vec::new(), None);

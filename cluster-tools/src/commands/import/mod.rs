@@ -11,10 +11,10 @@ use woad_admin_api::{realm, user};
 use super::Operator;
 use crate::admin::{Call, Pages};
 use crate::failure::Failure;
-use crate::migrate::{Report, Sender, file, indigo, keycloak, scim, voms};
+use crate::import::records::{AT_ONCE, Progress};
+use crate::import::{Report, Sender, file, indigo, keycloak, scim, voms};
 use crate::output::note;
 use crate::table::{cell, is, list};
-use crate::transfer::{AT_ONCE, Progress};
 
 #[derive(Args)]
 #[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
@@ -74,7 +74,7 @@ async fn labelled(operator: &Operator, realm: &str) -> Result<BTreeMap<(String, 
     Ok(all)
 }
 
-pub(super) async fn run(operator: &Operator, args: ImportArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: ImportArgs) -> Result<(), Failure> {
     let Some(source) = args.source else {
         let lines =
             args.lines.ok_or_else(|| Failure::Usage("woadctl import --help says what can be imported".to_owned()))?;

@@ -14,9 +14,10 @@ use serde_json::{Value, json};
 use woad_admin_api::realm;
 use zeroize::Zeroizing;
 
-use super::{Operator, input};
+use super::Operator;
 use crate::admin::Call;
 use crate::failure::Failure;
+use crate::input;
 use crate::table::{cell, list, printable};
 use crate::web;
 
@@ -116,7 +117,7 @@ fn table(answer: &Value) -> String {
     )
 }
 
-pub(super) async fn run(operator: &Operator, args: &RehearseArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: &RehearseArgs) -> Result<(), Failure> {
     let (paths, skipped) = requests::read(&args.requests)?;
     let secret = input::text(&args.client_secret_file)?;
     let issuer = match &args.new {

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;
 
-use crate::commands::input;
 use crate::failure::Failure;
+use crate::input;
 
 /// Where a GET only reads. Elsewhere it may sign somebody out, or confirm an address.
 const READS: [&str; 7] = ["/scim/", "/iam/", "/userinfo", "/jwk", "/.well-known/", "/registration/list", "/stats"];

@@ -21,9 +21,9 @@ use super::source::SourceArgs;
 use crate::admin::{Admin, Call};
 use crate::commands::Operator;
 use crate::commands::backup::target::Place;
-use crate::commands::moment::last_second;
 use crate::demo::{PortReservation, Ports, Watchdog, told_to_stop};
 use crate::failure::Failure;
+use crate::moment::last_second;
 use crate::output::{Format, note};
 use crate::private_file;
 

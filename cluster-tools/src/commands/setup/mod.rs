@@ -110,7 +110,7 @@ async fn becomes(operator: &Operator, wanted: impl Fn(&Host) -> bool) -> Result<
     }
 }
 
-pub(super) async fn run(operator: &Operator, args: SetupArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: SetupArgs) -> Result<(), Failure> {
     let host = host(operator).await?;
     if let Host::Member(status) = &host {
         return already(operator, &args, status).await;

@@ -141,7 +141,7 @@ async fn restart(operator: &Operator, node: &Node, patience: Duration) -> Result
     Ok(())
 }
 
-pub(super) async fn run(operator: &Operator, args: &RunArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: &RunArgs) -> Result<(), Failure> {
     let (_, nodes) = look(operator).await?;
     if let Some(unknown) = args.nodes.iter().find(|id| !nodes.iter().any(|node| node.id == **id)) {
         return Err(Failure::Usage(format!("there is no node {unknown}")));

@@ -21,7 +21,7 @@ pub(crate) struct FactorArgs {
     confirmation: Confirmation,
 }
 
-pub(super) async fn run(operator: &Operator, args: &FactorArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: &FactorArgs) -> Result<(), Failure> {
     let UserArgs { realm, user } = &args.user;
     if !args.reset {
         return operator.tell(args.user.ask(&FACTORS, &[]), table).await;

@@ -7,9 +7,9 @@ use serde::{Serialize, Serializer};
 use serde_json::{Map, Value};
 use woad_admin_api::user::{Attribute, Email, Label};
 
-use crate::commands::input;
 use crate::commands::labels::{attribute, label};
 use crate::failure::Failure;
+use crate::input;
 
 /// What may be said of a person, by the API's names. An empty text unsets; a list is replaced whole.
 #[derive(Args, Serialize)]

@@ -79,7 +79,7 @@ fn group(one: &Value) -> String {
     cell(one, if one.get("group_name").is_some() { "group_name" } else { "group" })
 }
 
-pub(super) async fn run(operator: &Operator, args: &HeldArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: &HeldArgs) -> Result<(), Failure> {
     let whose = args.whose();
     if args.apply {
         let question = format!("Put back the held end dates of {whose}? What should have ended ends at once.");

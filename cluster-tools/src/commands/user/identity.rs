@@ -10,8 +10,8 @@ use woad_admin_api::user::{
 
 use super::UserArgs;
 use crate::admin::Call;
-use crate::commands::input;
 use crate::failure::Failure;
+use crate::input;
 
 #[derive(Subcommand)]
 pub(crate) enum CertificateCommand {

@@ -85,7 +85,7 @@ fn table(answer: &Value, is_wide: bool) -> String {
     }
 }
 
-pub(super) async fn run(operator: &Operator, args: &ListArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: &ListArgs) -> Result<(), Failure> {
     let pages = Pages::new(&operator.admin, "users", || args.call()).behind(args.after.clone());
     let found = pages.at_most(args.limit).await?;
     let count = found.entries.len();

@@ -24,11 +24,11 @@ use woad_admin_api::user::{
 
 use super::idempotency::IdempotencyArgs;
 use super::labels::{attribute, key, label};
-use super::moment::{End, Moment, end, end_or_never};
 use super::{Operator, idle};
 use crate::admin::{Call, reference};
 use crate::confirm::Confirmation;
 use crate::failure::Failure;
+use crate::moment::{End, Moment, end, end_or_never};
 use crate::password;
 use taken::Names;
 

@@ -25,7 +25,7 @@ pub(crate) struct MoveIssuerArgs {
     confirmation: Confirmation,
 }
 
-pub(super) async fn run(operator: &Operator, args: MoveIssuerArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: MoveIssuerArgs) -> Result<(), Failure> {
     let MoveIssuerArgs { realm, from, to, confirmation } = args;
     let question = format!("Link everybody's certificates of {from} as those of {to}?");
     operator.confirm(&confirmation, Call::ask(&SHOW, &[&realm]), &question).await?;

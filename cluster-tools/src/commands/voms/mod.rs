@@ -12,10 +12,11 @@ use woad_admin_api::Object;
 use woad_admin_api::voms::{CREATE, CreateVo, DELETE, LIST, MEMBERS, SHOW, UPDATE, UpdateVo, VoSettings};
 
 use super::idempotency::IdempotencyArgs;
-use super::{Operator, idle, input};
+use super::{Operator, idle};
 use crate::admin::{Call, Pages};
 use crate::confirm::Confirmation;
 use crate::failure::Failure;
+use crate::input;
 use crate::table::{cell, columns, list};
 
 #[derive(Subcommand)]

@@ -9,9 +9,10 @@ use woad_admin_api::voms::{IMPORT, ImportCertificate, REQUEST, RequestCertificat
 
 use super::{VoArgs, shown};
 use crate::admin::Call;
-use crate::commands::{Operator, input};
+use crate::commands::Operator;
 use crate::confirm::Confirmation;
 use crate::failure::Failure;
+use crate::input;
 
 /// The certificate and key that another server signed with.
 #[derive(Args)]

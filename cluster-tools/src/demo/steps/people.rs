@@ -14,7 +14,8 @@ use crate::demo::report::Report;
 use crate::demo::scim;
 use crate::demo::site::Site;
 use crate::demo::world::World;
-use crate::transfer::{AT_ONCE, Broken, Import, Kind, Progress, Tally, export};
+use crate::export::{Broken, export};
+use crate::import::records::{AT_ONCE, Import, Kind, Progress, Tally};
 
 /// The scopes of the administrator's token.
 pub(in crate::demo) const ADMIN_SCOPE: &str =
@@ -75,7 +76,7 @@ pub(super) async fn run(world: &World, credentials: &Credentials, report: &Repor
 async fn load(
     site: &Site,
     credentials: &Credentials,
-    lines: Vec<crate::transfer::Line>,
+    lines: Vec<crate::import::records::Line>,
     report: &Report,
 ) -> Result<(), Fault> {
     let started = Instant::now();

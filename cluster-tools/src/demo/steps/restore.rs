@@ -22,7 +22,7 @@ use crate::demo::scim;
 use crate::demo::site::Site;
 use crate::demo::verify::Verifier;
 use crate::demo::world::World;
-use crate::transfer::Progress;
+use crate::import::records::Progress;
 use crate::units;
 
 /// A restored node has all data when it starts.

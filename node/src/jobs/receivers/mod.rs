@@ -1,4 +1,4 @@
-//! Tells other systems of events: see [`woad_authorization::event`]. Each receiver has a task of its own, so a slow one delays no other.
+//! Tells other systems of events: see [`woad_events`]. Each receiver has a task of its own, so a slow one delays no other.
 
 mod provision;
 mod push;
@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use raft_store_core::{Freshness, Read as _};
 use tokio_util::task::AbortOnDropHandle;
-use woad_authorization::event::{self, Key, Kind, Target};
+use woad_events::{Key, Kind, Target};
 use woad_http::Pace;
 
 use super::{Job, Work};
@@ -32,7 +32,7 @@ impl Job for Receivers {
     const EVERY: Duration = Duration::from_millis(500);
 
     async fn round(&mut self, work: &Work) {
-        let Ok(due) = work.store().view(&work.request(), Freshness::Local, event::due).await else {
+        let Ok(due) = work.store().view(&work.request(), Freshness::Local, woad_events::due).await else {
             return work.failed();
         };
         // The task of a deleted receiver ends with what is left here.
@@ -98,8 +98,8 @@ async fn turn(work: &Work, key: &Key, passes: &mut Passes) -> Result<bool, Fence
         return Ok(passes.is_under_way());
     }
     let (Ok(random), caller) = (work.services.random(), work.caller()) else { return Ok(false) };
-    work.store().transact(&work.request(), |tx| event::advance(tx, &target, &attempt, random, &caller)).await?;
+    work.store().transact(&work.request(), |tx| woad_events::advance(tx, &target, &attempt, random, &caller)).await?;
     // What was of no interest can wait for the next round, which saves writes in a busy realm.
     Ok(attempt.failure.is_none()
-        && (attempt.delivered != 0 || events.len() >= event::EVENTS_AT_ONCE || passes.is_under_way()))
+        && (attempt.delivered != 0 || events.len() >= woad_events::EVENTS_AT_ONCE || passes.is_under_way()))
 }

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use raft_store_core::{Freshness, StoreError, Timestamp};
 use tokio::time::Instant;
-use woad_authorization::event::scim::{Outcome, Pass};
-use woad_authorization::event::{Attempt, Target, Told};
+use woad_events::scim::{Outcome, Pass};
+use woad_events::{Attempt, Target, Told};
 use woad_identity::UserId;
 
 use super::scim_client::Service;

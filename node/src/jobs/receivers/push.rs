@@ -4,7 +4,7 @@ use std::time::{Instant, SystemTime, UNIX_EPOCH};
 
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method};
 use raft_store_core::{Freshness, StoreError};
-use woad_authorization::event::{Attempt, Kind, Message, Target, Told};
+use woad_events::{Attempt, Kind, Message, Target, Told};
 use woad_outgoing::signature;
 
 use super::send::{SendError, TURN, headers, send, words};

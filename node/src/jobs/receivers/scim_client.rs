@@ -3,8 +3,8 @@
 use axum::http::{Method, StatusCode};
 use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::Value;
-use woad_authorization::event::Target;
-use woad_authorization::event::scim::{Outcome, Task, Wanted};
+use woad_events::Target;
+use woad_events::scim::{Outcome, Task, Wanted};
 use woad_outgoing::Answer;
 
 use super::send::{SendError, headers, send, words};

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use axum::http::header::{ACCEPT, AUTHORIZATION, CONTENT_TYPE};
 use axum::http::{HeaderMap, HeaderValue, Method};
-use woad_authorization::event::Target;
+use woad_events::Target;
 use woad_outgoing::{Answer, Call, FetchError, Purpose, Requester, Trust};
 
 use crate::jobs::Work;

@@ -20,7 +20,7 @@ pub const TARGET: Target = Target {
 };
 
 // woadctl is a program and no library: its parser is taken in as it stands there.
-#[path = "../../../../cluster-tools/src/transfer/line.rs"]
+#[path = "../../../../cluster-tools/src/import/records/line.rs"]
 #[allow(dead_code, reason = "the half that reads is enough")]
 mod line;
 #[path = "../../../../cluster-tools/src/strict.rs"]

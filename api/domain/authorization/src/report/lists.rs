@@ -14,7 +14,8 @@ use super::parameters::Parameters;
 use super::table::{Columns, Step, about, among, each_record};
 use crate::refused::{Done, Refused};
 use crate::time::moment;
-use crate::{event, find, review, role};
+use crate::{find, review, role};
+use woad_identity::receiver::ledger;
 
 /// To whom roles were given, also from a later time on.
 pub(super) fn assignments(view: &View<'_>, realm: &RealmId, asked: &Parameters) -> Done<(Columns, Step)> {
@@ -68,7 +69,7 @@ pub(super) fn refused_people(view: &View<'_>, realm: &RealmId, asked: &Parameter
     let id = asked.required("receiver")?;
     let receiver =
         view.get::<Receivers>(&(realm.clone(), id.to_owned()))?.ok_or_else(|| Refused::NoReceiver(find::quoted(id)))?;
-    let step = each_record::<SentPeople>((realm.clone(), event::ledger(&receiver)), |view, realm, sent| {
+    let step = each_record::<SentPeople>((realm.clone(), ledger(&receiver)), |view, realm, sent| {
         if sent.row.refusal.is_empty() {
             return Ok(Vec::new());
         }

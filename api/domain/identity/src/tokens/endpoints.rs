@@ -1,6 +1,6 @@
 //! Where a realm's endpoints are.
 
-use super::federation::CONFIGURATION_PATH;
+use crate::federation::CONFIGURATION_PATH;
 
 /// The authorization endpoint. Like all paths here, at the issuer's host.
 pub const AUTHORIZATION_PATH: &str = "/authorize";

@@ -3,7 +3,7 @@
 use axum::Json;
 use schemars::JsonSchema;
 use serde::Serialize;
-use woad_authorization::event::{self, ReceiverFields, ReceiverView, Resume};
+use woad_events::{ReceiverFields, ReceiverView, Resume};
 use woad_http::Problem;
 
 use crate::call::Call;
@@ -22,24 +22,25 @@ pub(super) struct ReceiverKey {
 }
 
 pub(super) async fn list(call: Call) -> Result<Json<Receivers>, Problem> {
-    Ok(Json(Receivers { receivers: call.ask(|view, realm| event::list(view, realm, &call.caller)).await? }))
+    Ok(Json(Receivers { receivers: call.ask(|view, realm| woad_events::list(view, realm, &call.caller)).await? }))
 }
 
 pub(super) async fn set(call: Call<ReceiverFields>) -> Result<Json<ReceiverKey>, Problem> {
     let random = call.random()?;
-    let key =
-        call.change(|tx, realm| event::set(tx, realm, (call.parameter(1), &call.body), &random, &call.caller)).await?;
+    let key = call
+        .change(|tx, realm| woad_events::set(tx, realm, (call.parameter(1), &call.body), &random, &call.caller))
+        .await?;
     Ok(Json(ReceiverKey { key: key.map(|key| key.to_string()) }))
 }
 
 pub(super) async fn delete(call: Call) -> Result<(), Problem> {
-    call.change(|tx, realm| event::delete(tx, realm, call.parameter(1), &call.caller)).await
+    call.change(|tx, realm| woad_events::delete(tx, realm, call.parameter(1), &call.caller)).await
 }
 
 pub(super) async fn switch_on(call: Call<Resume>) -> Result<(), Problem> {
-    call.change(|tx, realm| event::switch_on(tx, realm, call.parameter(1), call.body, &call.caller)).await
+    call.change(|tx, realm| woad_events::switch_on(tx, realm, call.parameter(1), call.body, &call.caller)).await
 }
 
 pub(super) async fn switch_off(call: Call) -> Result<(), Problem> {
-    call.change(|tx, realm| event::switch_off(tx, realm, call.parameter(1), &call.caller)).await
+    call.change(|tx, realm| woad_events::switch_off(tx, realm, call.parameter(1), &call.caller)).await
 }

@@ -1,7 +1,7 @@
 //! `/access/receivers`: the systems that hear of changes; with `name`, one of them.
 
 use axum::response::Response;
-use woad_authorization::event::{self, Kind, ReceiverFields, ReceiverView, Resume};
+use woad_events::{Kind, ReceiverFields, ReceiverView, Resume};
 use woad_http::Services;
 use woad_http::page::PageCall;
 use woad_http::page::PageFault;
@@ -150,8 +150,9 @@ fn of_one(visitor: &Visitor, one: &ReceiverView, manages: bool) -> Panel {
 }
 
 async fn draw(visitor: &Visitor, id: &str, key: Option<String>, faults: Faults) -> Result<Response, PageError> {
-    let all =
-        panel::look(visitor, |view| event::list(view, visitor.realm(), &visitor.caller)).await?.unwrap_or_default();
+    let all = panel::look(visitor, |view| woad_events::list(view, visitor.realm(), &visitor.caller))
+        .await?
+        .unwrap_or_default();
     let manages = visitor.read(|view| visitor.has(view, Right::Administer)).await?;
     let panel = match all.iter().find(|one| one.id == id) {
         Some(one) => of_one(visitor, one, manages),
@@ -178,11 +179,11 @@ async fn set(visitor: &Visitor, id: &str, is_new: bool) -> Result<Response, Page
         secret: given(visitor, "secret"),
         new_key: visitor.form().has("new-key"),
     };
-    let all = panel::look(visitor, |view| event::list(view, realm, caller)).await?.unwrap_or_default();
+    let all = panel::look(visitor, |view| woad_events::list(view, realm, caller)).await?.unwrap_or_default();
     if is_new && all.iter().any(|one| one.id == id) {
         return draw(visitor, "", None, Faults::one("name", lang.text("panel-exists"))).await;
     }
-    match panel::change(visitor, |tx| event::set(tx, realm, (id, &fields), &random, caller)).await? {
+    match panel::change(visitor, |tx| woad_events::set(tx, realm, (id, &fields), &random, caller)).await? {
         Ok(None) => visitor.tell(&href(id), Outcome::good(lang.text("panel-saved"))).await,
         Ok(Some(key)) => draw(visitor, id, Some(key.to_string()), Faults::none()).await,
         Err(refused) => {
@@ -201,11 +202,11 @@ pub(super) async fn submit(services: Services, call: PageCall) -> Result<Respons
                 return draw(&visitor, id, None, Faults::one("after", lang.text("receivers-after-hint"))).await;
             };
             let how = Resume { after, reconcile: visitor.form().has("reconcile") };
-            panel::change(&visitor, |tx| event::switch_on(tx, realm, id, how, caller)).await?
+            panel::change(&visitor, |tx| woad_events::switch_on(tx, realm, id, how, caller)).await?
         }
-        "off" => panel::change(&visitor, |tx| event::switch_off(tx, realm, id, caller)).await?,
+        "off" => panel::change(&visitor, |tx| woad_events::switch_off(tx, realm, id, caller)).await?,
         "delete" if visitor.is_sure(id) => {
-            let done = panel::change(&visitor, |tx| event::delete(tx, realm, id, caller)).await?;
+            let done = panel::change(&visitor, |tx| woad_events::delete(tx, realm, id, caller)).await?;
             return visitor.tell(AT, panel::outcome(lang, done)).await;
         }
         "delete" => {

@@ -11,8 +11,8 @@ use yaml_serde::Value as Yaml;
 use zeroize::Zeroizing;
 
 use super::shown::place;
-use crate::commands::input;
 use crate::failure::Failure;
+use crate::input;
 
 const MAX_BYTES: u64 = 64 * 1024 * 1024;
 /// The key beside the sections.

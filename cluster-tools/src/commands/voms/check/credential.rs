@@ -8,8 +8,8 @@ use clap::Args;
 use rustls::pki_types::pem::PemObject as _;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
-use crate::commands::input;
 use crate::failure::Failure;
+use crate::input;
 
 /// Without any of them: what `X509_USER_PROXY` names, or `X509_USER_CERT` and `X509_USER_KEY`, or `/tmp/x509up_uID`, or
 /// `usercert.pem` and `userkey.pem` in `~/.globus`.

@@ -67,7 +67,7 @@ fn fqan(text: &str) -> Result<String, &'static str> {
     if is_fqan { Ok(text.to_owned()) } else { Err("not an FQAN, such as /vo/group or /vo/group/Role=name") }
 }
 
-pub(super) async fn run(operator: &Operator, args: CheckArgs) -> Result<(), Failure> {
+pub(crate) async fn run(operator: &Operator, args: CheckArgs) -> Result<(), Failure> {
     let format = operator.output;
     let checked = tokio::task::spawn_blocking(move || check(&args)).await;
     let report = checked.map_err(|error| Failure::Machine(std::io::Error::other(error)))??;

@@ -386,7 +386,9 @@ mod tests {
     fn the_table_has_every_event_of_the_domain_and_no_other() {
         let mut code = String::new();
         let records = Regex::new(r"\brecord\(\s*tx\b").unwrap();
-        for crate_of_domain in ["src", "../enrolment/src", "../identity-sources/src", "../authorization/src"] {
+        for crate_of_domain in
+            ["src", "../enrolment/src", "../identity-sources/src", "../authorization/src", "../events/src"]
+        {
             recording(&Path::new(env!("CARGO_MANIFEST_DIR")).join(crate_of_domain), &records, &mut code);
         }
         let literal = Regex::new(r#""([a-z_]+\.[a-z_]+|refused)""#).unwrap();

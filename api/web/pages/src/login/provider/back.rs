@@ -44,7 +44,7 @@ pub(crate) async fn common(services: Services, call: PageCall) -> Result<Respons
     Ok(there.unwrap_or_else(|| page::see_other("/login")))
 }
 
-pub(super) fn refuse(visit: &Visit, source: &Source, going: &str, failure: Failure, reason: &dyn Display) -> Response {
+pub(crate) fn refuse(visit: &Visit, source: &Source, going: &str, failure: Failure, reason: &dyn Display) -> Response {
     let manager = &source.id;
     tracing::info!("@type" = REFUSED_SIGN_IN, category = "AUTHENTICATION", %manager, %reason, "sign-in at a provider refused");
     if failure == Failure::Down {
@@ -99,7 +99,7 @@ async fn answer(visit: &Visit, remote: &Remote, departure: &Departure) -> Result
 }
 
 /// Leads somebody on who is back from a provider: into a session, to registration, or to the reason why not.
-pub(super) async fn conclude(
+pub(crate) async fn conclude(
     visit: &Visit,
     source: &Source,
     (departure, going): (&Departure, &str),
@@ -131,7 +131,7 @@ pub(super) async fn conclude(
 }
 
 /// What this browser keeps of its way to a provider of these kinds.
-pub(super) async fn departed(visit: &Visit, kinds: fn(Kind) -> bool) -> Result<(Departure, Arc<Remote>), PageError> {
+pub(crate) async fn departed(visit: &Visit, kinds: fn(Kind) -> bool) -> Result<(Departure, Arc<Remote>), PageError> {
     let (realm, kept) = (&visit.call.realm.key, visit.call.cookie(cookie::DEPARTURE).unwrap_or_default());
     let look = |view: &View<'_>| {
         let Some((departure, source)) = Departure::open(view, realm, kept)?.filter(|(_, source)| kinds(source.kind))
@@ -144,7 +144,7 @@ pub(super) async fn departed(visit: &Visit, kinds: fn(Kind) -> bool) -> Result<(
 }
 
 /// The response, which now also makes the browser forget that.
-pub(super) fn without_departure(mut response: Response) -> Response {
+pub(crate) fn without_departure(mut response: Response) -> Response {
     response.headers_mut().extend(cookie::DEPARTURE.clear().map(|cookie| (SET_COOKIE, cookie)));
     response
 }

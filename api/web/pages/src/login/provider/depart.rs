@@ -13,14 +13,13 @@ use woad_identity_sources::{Source, setting};
 use woad_ui::address;
 
 use super::failure::Failure;
-use super::saml;
 use crate::error::PageError;
 use crate::page;
 use crate::pending::Onwards;
 use crate::visit::Visit;
 
 /// Says that the account there is to be linked to the one that is signed in.
-pub(super) const LINK: &str = "link";
+pub(crate) const LINK: &str = "link";
 
 /// The way to a provider.
 pub(crate) struct Button {
@@ -30,7 +29,7 @@ pub(crate) struct Button {
     pub(crate) warning: Option<String>,
 }
 
-pub(super) fn path(source: &Source) -> String {
+pub(crate) fn path(source: &Source) -> String {
     format!("/login/with/{}", source.id)
 }
 
@@ -72,7 +71,7 @@ pub(in crate::login) fn hinted(
         Source::providers(read, &visit.call.realm.key)?.into_iter().find(|source| accepts_issuer(source, issuer));
     match source {
         Some(source) => Ok(Some(page::see_other(&address::of(&path(&source), &[("continue", going)])))),
-        None => saml::hinted(visit, read, issuer, going),
+        None => crate::saml::sp::hinted(visit, read, issuer, going),
     }
 }
 
@@ -101,7 +100,7 @@ pub(crate) async fn depart(services: Services, call: PageCall) -> Result<Respons
         let Ok(metadata) = remote.metadata().await else { return Ok(Failure::Down.page(remote.source(), going)) };
         departure.address(&realm.row, remote.source(), &metadata, going, now)
     } else {
-        saml::depart(&visit, &remote, &departure, going).await?
+        crate::saml::sp::depart(&visit, &remote, &departure, going).await?
     };
     let kept = visit.view(Freshness::Local, |view| departure.write(view, &realm.key)).await?;
     let mut response = page::see_other(&there);

@@ -13,7 +13,7 @@ const PROVIDER: &str = "provider";
 
 /// What people are told.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Failure {
+pub(crate) enum Failure {
     /// The provider can't be reached, or does not take our credentials.
     Down,
     /// The person, or the provider, has said no.
@@ -62,7 +62,7 @@ impl Failure {
     }
 
     /// Sends the browser to the sign-in page. `going` is the continuation of what waits.
-    pub(super) fn page(self, source: &Source, going: &str) -> Response {
+    pub(crate) fn page(self, source: &Source, going: &str) -> Response {
         page::see_other(&address::of(
             "/login",
             &[("continue", going), (FAILED, self.key()), (PROVIDER, source.id.as_str())],

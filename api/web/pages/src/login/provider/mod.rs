@@ -1,9 +1,8 @@
 //! Signing in at another provider: the way there, the way back, and the page for somebody who has no account here yet.
 
-mod back;
-mod depart;
-mod failure;
-pub(crate) mod saml;
+pub(crate) mod back;
+pub(crate) mod depart;
+pub(crate) mod failure;
 mod welcome;
 
 pub(crate) use back::{back, common, posted};
